@@ -63,14 +63,19 @@ rules:
   - apiGroups: [kubevirt.io]
     resources: [virtualmachineinstancemigrations]
     verbs: [list]
+  # Read before a stopped VM is restarted, because it may have been stopped for a restore.
+  - apiGroups: [snapshot.kubevirt.io]
+    resources: [virtualmachinerestores]
+    verbs: [list]
   # Compared with VM sizes before a failover, to check that the VMs will be allowed to start.
   - apiGroups: [""]
     resources: [resourcequotas, limitranges]
     verbs: [list]
   # delete: powers off the VMs of a group with shutdown: Quiesce. Without it, they shut down gracefully.
+  # patch: annotates the pods of protected VMs, so that LINBIT's HA controller does not evict them.
   - apiGroups: [""]
     resources: [pods]
-    verbs: [list, watch, delete]
+    verbs: [list, watch, patch, delete]
   - apiGroups: [subresources.kubevirt.io]
     resources: [virtualmachineinstances/freeze, virtualmachineinstances/unfreeze]
     verbs: [update]

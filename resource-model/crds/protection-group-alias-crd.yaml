@@ -142,7 +142,7 @@ spec:
                 type: object
                 properties:
                   type:
-                    description: "Replication mode to report in the status; it does not configure DRBD. synchronous: a write is acknowledged once both sites have it. asynchronous: a write is acknowledged once the active site has it."
+                    description: "The replication that you expect. It does not configure DRBD, but a difference is reported. synchronous: a write is acknowledged once both sites have it. asynchronous: a write is acknowledged once the active site has it."
                     type: string
                     enum:
                     - synchronous
@@ -468,7 +468,7 @@ spec:
                 format: int32
                 minimum: 0
               replication:
-                description: Replication mode of the group's volumes.
+                description: "The replication that DRBD runs between the sites: asynchronous if that of any disk is. Unset until a node agent has reported it."
                 type: string
                 enum:
                 - synchronous
@@ -1008,6 +1008,31 @@ spec:
                                 description: The command line.
                                 type: string
                                 maxLength: 2048
+                              linstor:
+                                description: "What a LINSTOR command changes, for programs that make the change themselves."
+                                type: object
+                                properties:
+                                  type:
+                                    description: RemoveNode removes a lost node with its replicas. AddReplica adds one.
+                                    type: string
+                                    enum:
+                                    - RemoveNode
+                                    - AddReplica
+                                  node:
+                                    description: "The node to remove, or the preferred node of the replica."
+                                    type: string
+                                    maxLength: 253
+                                  resource:
+                                    description: The resource of the replica.
+                                    type: string
+                                    maxLength: 255
+                                  pool:
+                                    description: The storage pool of the replica. Unset if any will do.
+                                    type: string
+                                    maxLength: 255
+                                required:
+                                - type
+                                - node
                             required:
                             - command
                           maxItems: 1024

@@ -610,6 +610,31 @@ spec:
                                 description: The command line.
                                 type: string
                                 maxLength: 2048
+                              linstor:
+                                description: "What a LINSTOR command changes, for programs that make the change themselves."
+                                type: object
+                                properties:
+                                  type:
+                                    description: RemoveNode removes a lost node with its replicas. AddReplica adds one.
+                                    type: string
+                                    enum:
+                                    - RemoveNode
+                                    - AddReplica
+                                  node:
+                                    description: "The node to remove, or the preferred node of the replica."
+                                    type: string
+                                    maxLength: 253
+                                  resource:
+                                    description: The resource of the replica.
+                                    type: string
+                                    maxLength: 255
+                                  pool:
+                                    description: The storage pool of the replica. Unset if any will do.
+                                    type: string
+                                    maxLength: 255
+                                required:
+                                - type
+                                - node
                             required:
                             - command
                           maxItems: 1024

@@ -1224,6 +1224,11 @@ components:
         firmwareSerial:
           type: "string"
           description: "spec.domain.firmware.serial, which the guest sees"
+        claims:
+          type: "array"
+          description: "PersistentVolumeClaims of the other disks that the guest writes to; absent if there are none"
+          items:
+            type: "string"
     io.siterecovery.launcher-pod.observed.v1:
       title: "io.siterecovery.launcher-pod.observed.v1"
       type: "object"

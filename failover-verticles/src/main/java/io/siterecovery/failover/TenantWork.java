@@ -22,11 +22,13 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.definitions.Definitions;
 import io.siterecovery.failover.failovers.Failovers;
+import io.siterecovery.failover.groups.EvictionExemptions;
 import io.siterecovery.failover.groups.InvalidGroupReports;
 import io.siterecovery.failover.groups.MemberRemovals;
 import io.siterecovery.failover.groups.ProtectionGroups;
 import io.siterecovery.failover.groups.ReplicaAffinities;
 import io.siterecovery.failover.groups.Selectors;
+import io.siterecovery.failover.groups.SpecRevisions;
 import io.siterecovery.failover.guard.StartGuards;
 import io.siterecovery.failover.history.History;
 import io.siterecovery.failover.network.DnsRecords;
@@ -45,6 +47,7 @@ import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.status.FenceCheck;
 import io.siterecovery.failover.status.FenceRepair;
 import io.siterecovery.failover.status.OutageReads;
 import io.siterecovery.failover.status.SilenceCheck;
@@ -160,6 +163,7 @@ public final class TenantWork {
             zones,
             new OutageReads(services),
             new FenceRepair(services),
+            new FenceCheck(services),
             guards,
             groups,
             new DnsRecords(services),
@@ -167,7 +171,9 @@ public final class TenantWork {
             definitions,
             new Selectors(services, watches),
             new MemberRemovals(services, definitions::isSyncing),
+            new SpecRevisions(services),
             new ReplicaAffinities(services),
+            new EvictionExemptions(services),
             new Requests(services),
             new TestFailovers(services),
             new ProtectionRequests(services),

@@ -31,6 +31,7 @@ import io.siterecovery.pgctl.output.OutputFormat;
 import io.siterecovery.pgctl.output.Printable;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.plan.PlanCommand;
+import io.siterecovery.pgctl.release.ReleaseCommand;
 import io.siterecovery.pgctl.status.ExplainCommand;
 import io.siterecovery.pgctl.status.ShowStatusCommand;
 import io.siterecovery.pgctl.testfailover.TestCommand;
@@ -79,6 +80,7 @@ public final class Pgctl implements Callable<Integer> {
     all.put("plan", PlanCommand::new);
     all.put("force-start", ForceStartCommand::new);
     all.put("unfreeze", UnfreezeCommand::new);
+    all.put("release", ReleaseCommand::new);
     all.put("reprotect", ReprotectCommand::new);
     all.put("watch", WatchCommand::new);
     all.put("cancel", CancelCommand::new);

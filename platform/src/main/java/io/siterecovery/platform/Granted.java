@@ -37,7 +37,31 @@ public record Granted(
     boolean platformSite,
     ReplacedSites replaced,
     Hooks hooks,
-    Network network) {
+    Network network,
+    Optional<String> protocol) {
+  /** Without an expected DRBD protocol. */
+  public Granted(
+      List<AddressRules.Cidr> allowed,
+      OptionalInt groups,
+      OptionalInt virtualMachines,
+      OptionalInt failoversAtOnce,
+      OptionalInt eventBytesPerSecond,
+      boolean platformSite,
+      ReplacedSites replaced,
+      Hooks hooks,
+      Network network) {
+    this(
+        allowed,
+        groups,
+        virtualMachines,
+        failoversAtOnce,
+        eventBytesPerSecond,
+        platformSite,
+        replaced,
+        hooks,
+        network,
+        Optional.empty());
+  }
 
   /**
    * @param resolver the DNS server that is asked whether a name has switched
@@ -140,6 +164,7 @@ public record Granted(
 
   public static final Set<String> ANNOTATIONS =
       Set.of(
+          ApiGroups.PROTOCOL,
           ApiGroups.ALLOWED_CIDRS,
           ApiGroups.LIMITS,
           ApiGroups.PLATFORM_SITE,
@@ -208,7 +233,8 @@ public record Granted(
             hookRanges(values),
             Optional.ofNullable(values.get(ApiGroups.HOOK_IMAGE))
                 .filter(image -> !image.isBlank())),
-        Network.read(values));
+        Network.read(values),
+        Optional.ofNullable(values.get(ApiGroups.PROTOCOL)));
   }
 
   /** Whether the number of groups or VMs is limited. */

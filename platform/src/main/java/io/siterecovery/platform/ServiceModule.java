@@ -17,6 +17,14 @@ public interface ServiceModule {
   }
 
   /**
+   * Whether the module runs only while Kafka is down. No deployments are assigned then, so every
+   * instance starts it for all tenants. It must not use Kafka, and its metrics are not exported.
+   */
+  default boolean isForKafkaOutages() {
+    return false;
+  }
+
+  /**
    * Not called.
    *
    * @deprecated starts no longer wait for free memory

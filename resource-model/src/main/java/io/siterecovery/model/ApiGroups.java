@@ -103,6 +103,11 @@ public final class ApiGroups {
    */
   public static final String CARRIED_SPEC = PREFIX + "carried-spec";
 
+  /**
+   * On {@code dr-<d>}: the DRBD protocol, C or A, that the deployment's disks are expected to use.
+   */
+  public static final String PROTOCOL = PREFIX + "protocol";
+
   /** On the copy of a VM: a merge patch with what its site has changed in it. */
   public static final String SITE_CHANGES = PREFIX + "site-changes";
 

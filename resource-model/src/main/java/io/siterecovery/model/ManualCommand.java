@@ -12,7 +12,28 @@ public record ManualCommand(
             value = "Node to run it on. Unset for a command of the LINSTOR client.",
             maxLength = Names.SUBDOMAIN_LENGTH)
         @Nullable String node,
-    @Schema(value = "The command line.", maxLength = 2048) String command) {
+    @Schema(value = "The command line.", maxLength = 2048) String command,
+    @Schema("What a LINSTOR command changes, for programs that make the change themselves.")
+        @Nullable LinstorChange linstor) {
+  public ManualCommand(@Nullable String node, String command) {
+    this(node, command, null);
+  }
+
+  public record LinstorChange(
+      @Schema(
+              value = "RemoveNode removes a lost node with its replicas. AddReplica adds one.",
+              words = {REMOVE_NODE, ADD_REPLICA})
+          String type,
+      @Schema(
+              value = "The node to remove, or the preferred node of the replica.",
+              maxLength = Names.SUBDOMAIN_LENGTH)
+          String node,
+      @Schema(value = "The resource of the replica.", maxLength = 255) @Nullable String resource,
+      @Schema(value = "The storage pool of the replica. Unset if any will do.", maxLength = 255)
+          @Nullable String pool) {
+    public static final String REMOVE_NODE = "RemoveNode";
+    public static final String ADD_REPLICA = "AddReplica";
+  }
 
   public static final int MAX_LISTED = 1024;
 

@@ -365,7 +365,7 @@ public record ProtectionGroupSpec(
   public record ReplicationPolicy(
       @Schema(
               value =
-                  "Replication mode to report in the status; it does not configure DRBD. "
+                  "The replication that you expect. It does not configure DRBD, but a difference is reported. "
                       + "synchronous: a write is acknowledged once "
                       + "both sites have it. asynchronous: a write is acknowledged once "
                       + "the active site has it.",

@@ -19,7 +19,8 @@ public record ProtectionGroupStatus(
         @Nullable String state,
     @Schema(value = "Number of VMs that passed validation.", min = 0) @Nullable Integer vmCount,
     @Schema(
-            value = "Replication mode of the group's volumes.",
+            value =
+                "The replication that DRBD runs between the sites: asynchronous if that of any disk is. Unset until a node agent has reported it.",
             words = {"synchronous", "asynchronous"})
         @Nullable String replication,
     @Schema(

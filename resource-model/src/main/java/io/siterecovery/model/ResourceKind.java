@@ -34,6 +34,13 @@ public final class ResourceKind {
   public static final ResourceKind VIRTUAL_MACHINE_INSTANCE =
       new ResourceKind(
           "kubevirt.io", "v1", "VirtualMachineInstance", "virtualmachineinstances", true);
+  public static final ResourceKind VM_RESTORE =
+      new ResourceKind(
+          "snapshot.kubevirt.io",
+          "v1beta1",
+          "VirtualMachineRestore",
+          "virtualmachinerestores",
+          true);
   public static final ResourceKind LIVE_MIGRATION =
       new ResourceKind(
           "kubevirt.io",

@@ -83,8 +83,7 @@ public final class StartGuardPolicy {
             "'the protected VM cannot start: ' + (variables.boots.contains(variables.boot)"
                 + " ? 'a node' : 'node ' + params.metadata.name) + ' has booted, and Site"
                 + " Recovery has not yet confirmed that this cluster is the active site of"
-                + " the VM. Run pgctl status. If the control plane is down, see \"Release"
-                + " a site\" in the runbook'");
+                + " the VM. Run pgctl status'");
     return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
   }
 

@@ -125,7 +125,7 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
             ]}
           />
           <RadioField
-            label="Replication"
+            label="Expected replication"
             value={order.protocol ?? 'C'}
             onChange={(protocol) => change({ protocol })}
             choices={[
@@ -133,7 +133,7 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
               {
                 value: 'A',
                 label: 'Asynchronous',
-                description: 'For distant sites. Recent writes can be lost with a site.',
+                description: 'For distant sites. Recent writes can be lost with a site. Disks need an asynchronous storage class or policy.',
               },
             ]}
           />

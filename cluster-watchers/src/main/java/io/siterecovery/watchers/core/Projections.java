@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.siterecovery.common.HaController;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
@@ -33,12 +34,14 @@ import io.siterecovery.model.definition.ReplicaAffinity;
 import io.siterecovery.model.definition.VolumeMigration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +98,8 @@ public final class Projections {
               addedPvcs(tree),
               hasCondition(tree, "AgentConnected") ? true : null,
               sizedByType(object) ? HostProjection.amounts(tree.at("spec")) : null,
-              tree.at("spec", "domain", "firmware", "serial").text());
+              tree.at("spec", "domain", "firmware", "serial").text(),
+              usedPvcs(tree));
       case LAUNCHER_POD ->
           new LauncherPodFact(
               meta,
@@ -370,6 +374,27 @@ public final class Projections {
     return added.isEmpty() ? null : added;
   }
 
+  /** While a volume is being migrated, the spec names its destination, which lacks data. */
+  private static @Nullable List<String> usedPvcs(Tree instance) {
+    Map<String, String> sources = new HashMap<>();
+    for (Tree volume : instance.at("status", "migratedVolumes").items()) {
+      sources.put(
+          volume.at("destinationPVCInfo", "claimName").textOr(""),
+          volume.at("sourcePVCInfo", "claimName").textOr(""));
+    }
+    JsonNode spec = json(instance.at("spec"));
+    List<String> used =
+        spec.path("volumes")
+            .valueStream()
+            .map(DefinitionCopy::claimOf)
+            .filter(claim -> !claim.isEmpty())
+            .map(claim -> sources.getOrDefault(claim, claim))
+            .collect(Collectors.toCollection(ArrayList::new));
+    used.removeAll(discs(spec));
+    used.removeAll(orEmpty(addedPvcs(instance)));
+    return used.isEmpty() ? null : used;
+  }
+
   private static Map<String, String> macs(Tree instance) {
     Map<String, String> macs = new TreeMap<>();
     for (Tree nic : instance.at("status", "interfaces").items()) {
@@ -406,12 +431,15 @@ public final class Projections {
     orEmpty(meta.getAnnotations())
         .forEach(
             (name, value) -> {
-              boolean device = name.equals(ConfigurationFact.NETWORK_DEVICE);
+              boolean needed =
+                  name.equals(ConfigurationFact.NETWORK_DEVICE)
+                      || (kind == WatchedKind.LAUNCHER_POD
+                          && name.equals(HaController.IGNORE_FAIL_OVER));
               // A Node's annotations list the disks of all deployments.
               boolean ours = kind != WatchedKind.NODE && name.startsWith(ApiGroups.PREFIX);
               // The digest of a Secret would let readers of the topic guess its data.
               boolean confidential = name.equals(ApiGroups.LAST_SYNC);
-              if (value != null && !confidential && (device || ours)) {
+              if (value != null && !confidential && (needed || ours)) {
                 kept.put(name, value);
               }
             });

@@ -127,7 +127,7 @@ class ProjectionsTest {
               """,
               """
               {phase: '', ready: false, firmwareUuid: u-1, addedClaims: [dv-2, pvc],
-               agentConnected: true}
+               agentConnected: true, claims: [dv]}
               """),
           new Row(
               WatchedKind.LAUNCHER_POD,

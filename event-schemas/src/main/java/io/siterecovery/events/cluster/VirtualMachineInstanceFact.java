@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param amounts resources required on the node, as in {@link HostNeeds}; present only if the size
  *     comes from an instance type
  * @param firmwareSerial the serial number that the guest sees
+ * @param claims PVCs of the other disks that the guest writes to. They differ from the VM's after
+ *     an edit that needs a restart; absent if there are none, and in records of older versions
  */
 public record VirtualMachineInstanceFact(
     ObjectMeta meta,
@@ -27,8 +29,33 @@ public record VirtualMachineInstanceFact(
     @Nullable List<String> addedClaims,
     @Nullable Boolean agentConnected,
     @Nullable Map<String, Long> amounts,
-    @Nullable String firmwareSerial)
+    @Nullable String firmwareSerial,
+    @Nullable List<String> claims)
     implements ClusterFact {
+  public VirtualMachineInstanceFact(
+      ObjectMeta meta,
+      String phase,
+      @Nullable String node,
+      boolean ready,
+      @Nullable Map<String, String> macs,
+      @Nullable String firmwareUuid,
+      @Nullable List<String> addedClaims,
+      @Nullable Boolean agentConnected,
+      @Nullable Map<String, Long> amounts,
+      @Nullable String firmwareSerial) {
+    this(
+        meta,
+        phase,
+        node,
+        ready,
+        macs,
+        firmwareUuid,
+        addedClaims,
+        agentConnected,
+        amounts,
+        firmwareSerial,
+        null);
+  }
 
   public VirtualMachineInstanceFact(
       ObjectMeta meta,

@@ -5,20 +5,21 @@ package io.siterecovery.events.drbd;
  * hexadecimal digits from {@code drbdsetup get-gi}, with the lowest bit (the role) cleared.
  *
  * @param currentUuid changes at the first write after a peer is lost, but not at later writes
- * @param bitmapUuid the generation that this node last shared with the peer; zero if this node has
- *     not written since
+ * @param bitmapUuid the generation that this node last shared with the peer; zero or the current
+ *     UUID if this node has not written since
  * @param writtenKib DRBD's {@code written} counter, which also counts rewrites of a block
  */
 public record Generation(String currentUuid, String bitmapUuid, long writtenKib) {
 
   /** Whether this node has written since it was last connected to the peer. */
   public boolean hasOwnWrites() {
-    return bitmapUuid.chars().anyMatch(digit -> digit != '0');
+    return bitmapUuid.chars().anyMatch(digit -> digit != '0') && !bitmapUuid.equals(currentUuid);
   }
 
   /** Whether both nodes have written since the generation that they last shared. */
   public boolean divergedFrom(Generation other) {
     return hasOwnWrites()
+        && other.hasOwnWrites()
         && bitmapUuid.equals(other.bitmapUuid)
         && !currentUuid.equals(other.currentUuid);
   }

@@ -3,6 +3,7 @@ package io.siterecovery.failover.adapter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.common.ParameterCache;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FencePolicy;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,8 +43,9 @@ public final class FencePolicies {
   private final Tenant tenant;
   private final String policyName;
   private final Map<ClusterId, String> served = new ConcurrentHashMap<>();
-  private final Map<ClusterId, Boolean> isEnforced = new ConcurrentHashMap<>();
+  private final Map<ClusterId, Boolean> isInstalled = new ConcurrentHashMap<>();
   private final Map<ClusterId, List<String>> installed = new ConcurrentHashMap<>();
+  private final Set<ClusterId> withStoppedCache = ConcurrentHashMap.newKeySet();
 
   public FencePolicies(Tenant tenant) {
     this.tenant = tenant;
@@ -51,7 +54,35 @@ public final class FencePolicies {
 
   /** Whether the policy is enforced on a cluster; empty if unknown. */
   public Optional<Boolean> isEnforced(ClusterId cluster) {
-    return Optional.ofNullable(isEnforced.get(cluster));
+    return isInstalled(cluster).map(there -> there && !hasStoppedCache(cluster));
+  }
+
+  /** Whether a cluster has the policies; empty if unknown. */
+  public Optional<Boolean> isInstalled(ClusterId cluster) {
+    return Optional.ofNullable(isInstalled.get(cluster));
+  }
+
+  /** Whether a cluster's API server no longer notices changes to the fence. */
+  private boolean hasStoppedCache(ClusterId cluster) {
+    return withStoppedCache.contains(cluster);
+  }
+
+  /**
+   * Records the result of a dry run, and returns whether it is news. {@link #repair} applies it.
+   */
+  public boolean recordCache(ClusterId cluster, boolean stopped) {
+    return stopped ? withStoppedCache.add(cluster) : withStoppedCache.remove(cluster);
+  }
+
+  /** Installs the {@link ParameterCache} policy if it is missing, and returns its binding's UID. */
+  public Future<String> keepCacheRunning(KubernetesApi cluster) {
+    String version = served.getOrDefault(new ClusterId(cluster.name()), VERSIONS.getFirst());
+    List<PolicyObject> objects = ParameterCache.objects();
+    PolicyObject binding = objects.getLast().at(version);
+    return ensure(cluster, objects.getFirst().at(version))
+        .compose(_ -> ensure(cluster, binding))
+        .compose(_ -> cluster.get(binding.kind(), "", ParameterCache.NAME))
+        .map(found -> found.orElseThrow().getMetadata().getUid());
   }
 
   /**
@@ -70,7 +101,7 @@ public final class FencePolicies {
                     .user()
                     .map(user -> install(cluster, user, locations))
                     .orElseGet(() -> Future.failedFuture(unknownUser())))
-        .onSuccess(_ -> isEnforced.put(new ClusterId(cluster.name()), true))
+        .onSuccess(_ -> isInstalled.put(new ClusterId(cluster.name()), true))
         .recover(e -> withoutPolicy(cluster, e))
         .onSuccess(_ -> installed.put(new ClusterId(cluster.name()), locations));
   }
@@ -109,7 +140,7 @@ public final class FencePolicies {
         .map(_ -> policy.result() && binding.result())
         .onSuccess(
             there -> {
-              Boolean before = isEnforced.put(new ClusterId(cluster.name()), there);
+              Boolean before = isInstalled.put(new ClusterId(cluster.name()), there);
               if (!there && Boolean.TRUE.equals(before)) {
                 LOG.atWarn()
                     .addKeyValue("tenant", tenant.name())
@@ -120,7 +151,8 @@ public final class FencePolicies {
               if (policy.result() && !binding.result()) {
                 repair(cluster);
               }
-            });
+            })
+        .map(there -> there && !hasStoppedCache(new ClusterId(cluster.name())));
   }
 
   private static KubernetesFailure unknownUser() {
@@ -135,7 +167,7 @@ public final class FencePolicies {
     if (!unsupported) {
       return Future.failedFuture(e);
     }
-    isEnforced.put(new ClusterId(cluster.name()), false);
+    isInstalled.put(new ClusterId(cluster.name()), false);
     LOG.atWarn()
         .addKeyValue("tenant", tenant.name())
         .addKeyValue("cluster", cluster.name())
@@ -165,6 +197,12 @@ public final class FencePolicies {
               Future<Void> done = Future.succeededFuture();
               for (PolicyObject policy : FencePolicy.of(tenant.name(), namespaces, user)) {
                 boolean binds = policy.kind().equals(ResourceKind.ADMISSION_POLICY_BINDING);
+                if (binds
+                    && hasStoppedCache(new ClusterId(cluster.name()))
+                    && policyName.equals(policy.object().at("/metadata/name").asText())) {
+                  // The old entries in the cache would keep VMs from starting after a failover.
+                  policy.object().withObject("/spec").putArray("validationActions").add("Audit");
+                }
                 if (!isIn((binds ? bindings : policies).result(), policy)) {
                   done = done.compose(_ -> ensure(cluster, policy.at(version)));
                 }

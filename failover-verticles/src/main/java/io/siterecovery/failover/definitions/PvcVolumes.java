@@ -41,7 +41,8 @@ record PvcVolumes(TenantView view, Direction direction) {
 
   /**
    * Volumes at the standby site that are reserved for a PVC whose source now has a different
-   * volume. A volume that is still bound at the source is excluded: it backs some other PVC.
+   * volume. A volume that is still bound at the source is excluded, because it backs some other
+   * PVC. So is one that is gone there, because only this PV still leads to its data.
    */
   List<String> outdated(ObjectRef pvc) {
     Optional<String> now = ofSource(pvc);
@@ -55,8 +56,8 @@ record PvcVolumes(TenantView view, Direction direction) {
         .filter(
             kept ->
                 volume(direction.from(), kept)
-                    .filter(source -> source.phase().equals("Bound"))
-                    .isEmpty())
+                    .filter(source -> !source.phase().equals("Bound"))
+                    .isPresent())
         .toList();
   }
 

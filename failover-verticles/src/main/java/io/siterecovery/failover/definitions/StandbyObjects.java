@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.group.status.EditFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.SiteObjectName;
@@ -28,6 +29,16 @@ record StandbyObjects(
   public boolean describes(JsonNode source) {
     String digest = DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, source);
     return definition().filter(fact -> !fact.digest().equals(digest)).isEmpty();
+  }
+
+  @Override
+  public Optional<String> swappedDisks() {
+    return activeSite().member(vm).flatMap(SwappedDisks::of).map(SwappedDisks::describe);
+  }
+
+  @Override
+  public boolean isFenced() {
+    return observed.site(memory.direction.to()).flatMap(site -> site.fencedBy(vm)).isPresent();
   }
 
   @Override

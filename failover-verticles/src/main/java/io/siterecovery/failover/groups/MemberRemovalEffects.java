@@ -23,6 +23,7 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesFailure;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,8 @@ public final class MemberRemovalEffects {
       case MemberRemoval.Step.Hold(_, var holds) ->
           Future.join(holds.stream().map(hold -> effects.execute(group, hold)).toList());
       case MemberRemoval.Step.Delete copies ->
-          delete(copies.at(), copies.unused(inUse))
+          requireOriginal(group, copies)
+              .compose(_ -> delete(copies.at(), copies.unused(inUse)))
               .compose(_ -> delete(copies.at(), List.of(copies.vm())));
       case MemberRemoval.Step.Unclaim(var at, var vm, var observed, var retained) ->
           Future.join(retained.stream().map(volume -> restoreReclaimPolicy(at, volume)).toList())
@@ -104,6 +106,28 @@ public final class MemberRemovalEffects {
       case MemberRemoval.Step.ForgetOwnership(var observed) ->
           deleted(ownerships.delete(group, observed, deletions));
     };
+  }
+
+  /** Asks the active site itself, because its watch may not have reported a deletion yet. */
+  private Future<?> requireOriginal(GroupId group, MemberRemoval.Step.Delete copies) {
+    if (MemberRemoval.isDisposable(group)) {
+      return Future.succeededFuture();
+    }
+    KubernetesApi active =
+        copies.at().name().equals(ports.tenant().primary()) ? ports.dr() : ports.primary();
+    return active
+        .get(ResourceKind.VIRTUAL_MACHINE, group.namespace(), copies.vm().name())
+        .compose(
+            found ->
+                found.filter(vm -> vm.getMetadata().getDeletionTimestamp() == null).isPresent()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(
+                        new KubernetesFailure(
+                            KubernetesFailure.Reason.CONFLICT,
+                            409,
+                            "the original of VM "
+                                + copies.vm().name()
+                                + " has just been deleted")));
   }
 
   private Future<Set<String>> absent(ClusterId at, String namespace, Set<String> vms) {

@@ -132,9 +132,19 @@ public final class MemberRemovals implements Capability {
       unfinished.put(group, vms);
     }
     Decision decision = MemberRemoval.decide(departing);
-    if (observed.definition().filter(definition -> definition.spec().selector() != null).isPresent()
-        && lastRemoval.containsKey(group)) {
-      decision = decision.afterGracePeriod(lastRemoval.get(group), observed.now());
+    Instant removedAt = lastRemoval.get(group);
+    if (removedAt != null && observed.definition().isPresent()) {
+      // A selector may be about to add the VM again.
+      boolean selects = observed.definition().get().spec().selector() != null;
+      if (selects || decision.steps().stream().anyMatch(Step.Delete.class::isInstance)) {
+        decision =
+            decision.afterGracePeriod(
+                removedAt.plus(
+                    selects
+                        ? MemberRemoval.DELETION_GRACE_PERIOD
+                        : MemberRemoval.REMOVAL_GRACE_PERIOD),
+                observed.now());
+      }
     }
     if (decision.steps().isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
       return decision.requeueAt();

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.groups;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -28,6 +29,7 @@ import io.siterecovery.platform.KubernetesJson;
 import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Writes to the VMs of a group. Each write fails if the VM has changed since it was observed. */
 final class VmWrites {
@@ -127,7 +129,8 @@ final class VmWrites {
   }
 
   private Future<Void> startAgain(GroupId group, PatchVm e) {
-    return migrationOf(group, e)
+    return requireNoRestore(group, e)
+        .compose(_ -> migrationOf(group, e))
         .compose(by -> by.isEmpty() ? patchVm(group, e).mapEmpty() : recordMigration(group, e, by));
   }
 
@@ -136,16 +139,56 @@ final class VmWrites {
    * KubeVirt then switches the VM off here, and that must not count as a user's decision.
    */
   private Future<String> migrationOf(GroupId group, PatchVm e) {
+    return find(
+        group,
+        e,
+        ResourceKind.LIVE_MIGRATION,
+        migration ->
+            migration.at("/spec/vmiName").asText().equals(e.name())
+                && migration.path("spec").has("sendTo")
+                && migration.at("/status/phase").asText().equals("Succeeded"));
+  }
+
+  /**
+   * A restore waits for its VM to stop, and only then marks the VM as being restored. Nothing else
+   * shows when an unfinished one is deleted, so the failure makes the group try again.
+   */
+  private Future<Void> requireNoRestore(GroupId group, PatchVm e) {
+    return find(
+            group,
+            e,
+            ResourceKind.VM_RESTORE,
+            restore ->
+                restore.at("/spec/target/name").asText().equals(e.name()) && isUnfinished(restore))
+        .compose(
+            by ->
+                by.isEmpty()
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(
+                        new KubernetesFailure(
+                            Reason.CONFLICT,
+                            409,
+                            "VM %s stays off for VirtualMachineRestore %s"
+                                .formatted(e.name(), by))));
+  }
+
+  private static boolean isUnfinished(JsonNode restore) {
+    return !restore.at("/status/complete").asBoolean()
+        && restore
+            .at("/status/conditions")
+            .valueStream()
+            .noneMatch(
+                one ->
+                    one.path("type").asText().equals("Failure")
+                        && one.path("status").asText().equals("True"));
+  }
+
+  /** The name of an object in the VM's namespace that matches; empty if there is none. */
+  private Future<String> find(
+      GroupId group, PatchVm e, ResourceKind kind, Predicate<JsonNode> matches) {
     return ports
         .cluster(e.cluster().name())
-        .find(
-            ResourceKind.LIVE_MIGRATION,
-            group.namespace(),
-            null,
-            migration ->
-                migration.at("/spec/vmiName").asText().equals(e.name())
-                    && migration.path("spec").has("sendTo")
-                    && migration.at("/status/phase").asText().equals("Succeeded"))
+        .find(kind, group.namespace(), null, matches)
         .map(found -> found.isEmpty() ? "" : found.getLast())
         .recover(
             failure -> {

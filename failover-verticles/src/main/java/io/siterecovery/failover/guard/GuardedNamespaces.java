@@ -5,6 +5,8 @@ import static io.vertx.core.Future.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.common.DirectRelease;
+import io.siterecovery.common.SiteVms;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.StartGuard;
 import io.siterecovery.platform.KubernetesApi;
@@ -18,7 +20,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +67,15 @@ final class GuardedNamespaces {
       warn("*", e);
     }
     listedAt = now;
+  }
+
+  /** The boot IDs of the site's Nodes, according to the API server. */
+  Future<Set<String>> boots() {
+    return cluster
+        .list(ResourceKind.NODE, null, null)
+        .map(
+            nodes ->
+                DirectRelease.boots(nodes.stream().<JsonNode>map(KubernetesJson::tree).toList()));
   }
 
   Set<String> names() {
@@ -162,7 +172,7 @@ final class GuardedNamespaces {
     }
     Set<String> alive = new HashSet<>();
     return cluster
-        .find(ResourceKind.VIRTUAL_MACHINE, namespace, null, vm -> !isHalted(vm))
+        .find(ResourceKind.VIRTUAL_MACHINE, namespace, null, vm -> !SiteVms.isHalted(vm))
         .onSuccess(alive::addAll)
         // Read last, because a halted VM gets no new instance.
         .compose(
@@ -171,21 +181,12 @@ final class GuardedNamespaces {
                     ResourceKind.VIRTUAL_MACHINE_INSTANCE,
                     namespace,
                     null,
-                    instance -> !isFinal(instance)))
+                    instance -> !SiteVms.isFinal(instance)))
         .map(
             instances -> {
               alive.addAll(instances);
               alive.retainAll(vms);
               return alive;
             });
-  }
-
-  private static boolean isHalted(JsonNode vm) {
-    return vm.at("/spec/runStrategy").asText().equals("Halted")
-        || !vm.at("/spec/running").asBoolean(true);
-  }
-
-  private static boolean isFinal(JsonNode instance) {
-    return Stream.of("Succeeded", "Failed").anyMatch(instance.at("/status/phase").asText()::equals);
   }
 }

@@ -2,6 +2,7 @@ package io.siterecovery.failover.guard;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.common.DirectRelease;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
@@ -119,7 +120,8 @@ public final class StartGuards implements Capability {
       redefined |= track(group);
     }
     for (ClusterId site : sites.keySet()) {
-      if (redefined || batch.groups().stream().anyMatch(group -> isAwaited(site, group))) {
+      if (redefined
+          || batch.groups().stream().anyMatch(group -> holdsVms(site, group.namespace()))) {
         queue.enqueue(site);
       }
     }
@@ -140,9 +142,9 @@ public final class StartGuards implements Capability {
     return vms.isEmpty() || !vms.equals(before);
   }
 
-  /** Whether a change of the group may let the guard release a VM. */
-  private boolean isAwaited(ClusterId site, GroupId group) {
-    return at(site).of(group.namespace()).filter(guard -> !guard.held().isEmpty()).isPresent();
+  /** If so, a change of a group in the namespace may let the guard release a VM. */
+  private boolean holdsVms(ClusterId site, String namespace) {
+    return at(site).of(namespace).filter(guard -> !guard.held().isEmpty()).isPresent();
   }
 
   private GuardedNamespaces at(ClusterId site) {
@@ -176,7 +178,10 @@ public final class StartGuards implements Capability {
             .filter(namespace -> !guards.isRefused(namespace))
             .map(guards::of)
             .anyMatch(guard -> guard.filter(g -> g.boots().containsAll(boots)).isEmpty());
-    if (hasNewBoot && !bootsBeforeRead.getOrDefault(site, Set.of()).containsAll(boots)) {
+    boolean isBehind = isBehind(guards, boots);
+    boolean holdsVms = guards.names().stream().anyMatch(namespace -> holdsVms(site, namespace));
+    if ((hasNewBoot || holdsVms)
+        && !bootsBeforeRead.getOrDefault(site, Set.of()).containsAll(boots)) {
       await(services.ownerships().readAll());
       bootsBeforeRead.put(site, boots);
       rebuildIfStale();
@@ -184,7 +189,7 @@ public final class StartGuards implements Capability {
     if (!isObserved(site)) {
       return Optional.empty();
     }
-    boolean mayRelease = isOtherSiteSettled(site);
+    boolean mayRelease = !isBehind && isOtherSiteSettled(site);
     Set<String> namespaces = new TreeSet<>(groups.keySet());
     namespaces.addAll(guards.names());
     namespaces.removeIf(guards::isRefused);
@@ -192,10 +197,25 @@ public final class StartGuards implements Capability {
     for (String namespace : namespaces) {
       Set<String> released =
           guards.of(namespace).filter(_ -> !mayRelease).map(StartGuard::boots).orElse(boots);
-      writes.add(update(site, namespace, released));
+      writes.add(update(site, namespace, released, isBehind));
     }
     await(Future.join(writes));
-    return mayRelease || !hasNewBoot ? Optional.empty() : Optional.of(runtime.now().plus(RECHECK));
+    // A view that catches up triggers the next pass.
+    return mayRelease || !hasNewBoot
+        ? Optional.empty()
+        : Optional.of(runtime.now().plus(isBehind ? LISTING_TIMEOUT : RECHECK));
+  }
+
+  /**
+   * Whether a guard was written for other boots than the view has, and the view is the one that is
+   * outdated. That happens when {@link OutageReleases} or pgctl has released a boot that Kafka has
+   * not delivered yet. Their decision then stands.
+   */
+  private static boolean isBehind(GuardedNamespaces guards, Set<String> boots) {
+    return guards.names().stream()
+            .flatMap(namespace -> guards.of(namespace).stream())
+            .anyMatch(guard -> DirectRelease.isClosed(guard, boots) && !guard.boots().equals(boots))
+        && !await(guards.boots()).equals(boots);
   }
 
   private void rebuildIfStale() {
@@ -243,7 +263,7 @@ public final class StartGuards implements Capability {
                         .isPresent());
   }
 
-  private Future<?> update(ClusterId site, String namespace, Set<String> boots) {
+  private Future<?> update(ClusterId site, String namespace, Set<String> boots, boolean isBehind) {
     GuardedNamespaces guards = at(site);
     Optional<StartGuard> stored = guards.of(namespace);
     Map<GroupId, Set<String>> members = groups.getOrDefault(namespace, Map.of());
@@ -254,6 +274,7 @@ public final class StartGuards implements Capability {
     Set<String> vms = new HashSet<>(withStandbyCopy(site, namespace));
     Set<String> held = new HashSet<>();
     Set<String> mustBeOff = new HashSet<>();
+    stored.filter(_ -> isBehind).ifPresent(guard -> held.addAll(guard.held()));
     for (Map.Entry<GroupId, Set<String>> group : members.entrySet()) {
       vms.addAll(group.getValue());
       Set<String> doubted =
@@ -276,7 +297,7 @@ public final class StartGuards implements Capability {
     boolean enforced =
         services
             .policies()
-            .isEnforced(site)
+            .isInstalled(site)
             .or(() -> stored.map(StartGuard::enforced))
             .orElse(false);
     Set<String> released = sameBoots.map(StartGuard::boots).orElse(boots);

@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.status.DeploymentState.OpenFailover;
 import io.siterecovery.failover.core.status.DeploymentState.OpenRun;
 import io.siterecovery.failover.core.status.ReportedGroup;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.LastCopies;
 import io.siterecovery.failover.view.Runs;
 import io.siterecovery.failover.view.UnprotectedVms;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -59,6 +60,7 @@ record DeploymentObserver(Tenant tenant, TenantView view, GroupViews views) {
         runs(),
         plans,
         complete ? unprotected() : List.of(),
+        complete ? new LastCopies(view, views).all() : List.of(),
         Optional.ofNullable(zone.meta().annotations().get(ApiGroups.CORDONED)),
         now);
   }

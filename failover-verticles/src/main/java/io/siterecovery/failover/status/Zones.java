@@ -186,6 +186,13 @@ public final class Zones implements Capability {
       return Optional.of(Freshness.PROOF.until(now));
     }
     Map<ClusterId, Optional<Diagnosis>> diagnoses = new LinkedHashMap<>(views.diagnoses(now));
+    for (ClusterId site : views.sites()) {
+      view.siteWarnings(site)
+          .forEach(
+              warning ->
+                  diagnoses.computeIfPresent(
+                      site, (_, known) -> known.map(one -> one.withWarning(warning))));
+    }
     Optional<Instant> later = deferUnconfirmed(diagnoses, now);
     boolean due = dirty || !diagnoses.equals(last);
     if (due || !now.isBefore(reportDue)) {

@@ -10,11 +10,13 @@ import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.deletion.Provenance;
+import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.group.membership.MemberRemoval.ManagedObject;
 import io.siterecovery.failover.core.group.membership.MemberRemoval.RemovedVm;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.Facts;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -25,15 +27,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the copies at the other site that only one VM uses. */
+/** Finds the copies at the other site that only one VM uses, and whose originals still exist. */
 final class ExclusiveCopies {
 
   private final TenantView view;
   private final String namespace;
+  private final boolean keepsLastCopies;
 
-  ExclusiveCopies(TenantView view, String namespace) {
+  ExclusiveCopies(TenantView view, GroupId group) {
+    this.keepsLastCopies = !MemberRemoval.isDisposable(group);
     this.view = view;
-    this.namespace = namespace;
+    this.namespace = group.namespace();
   }
 
   RemovedVm of(Member here, Member there, Direction direction) {
@@ -58,7 +62,10 @@ final class ExclusiveCopies {
             && volume
                 .filter(name -> isForeign(ResourceKind.PERSISTENT_VOLUME, "", name, direction))
                 .isEmpty();
-    if (!ours || disk.attached() || !view.users(at, namespace, disk.claim()).equals(Set.of(vm))) {
+    if (!ours
+        || isLast(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, disk.claim(), direction)
+        || disk.attached()
+        || !view.users(at, namespace, disk.claim()).equals(Set.of(vm))) {
       return List.of();
     }
     List<ManagedObject> copies = new ArrayList<>();
@@ -122,8 +129,16 @@ final class ExclusiveCopies {
       ResourceKind kind, String in, String name, Direction direction) {
     return meta(direction.to(), kind, in, name)
         .filter(meta -> !meta.deleting() && !isForeign(kind, in, name, direction))
+        .filter(_ -> !isLast(kind, in, name, direction))
         .filter(meta -> !"true".equals(meta.annotations().get(ApiGroups.SITE_SPECIFIC)))
         .map(meta -> new ManagedObject(kind, in, name, meta.uid()));
+  }
+
+  private boolean isLast(ResourceKind kind, String in, String name, Direction direction) {
+    return keepsLastCopies
+        && meta(direction.from(), kind, in, name)
+            .filter(original -> !original.deleting())
+            .isEmpty();
   }
 
   /** Whether the object exists, and the control plane is not known to have created it. */

@@ -182,7 +182,7 @@ final class GroupObserver {
             : closed,
         syncProblems.apply(group),
         view.pastFailovers(group),
-        restrictions(held, present).with(surplus, pending),
+        restrictions(held, present).with(surplus, pending).expecting(tenant.granted().protocol()),
         view.pastTests(group),
         network(group),
         view.network().selection(group),

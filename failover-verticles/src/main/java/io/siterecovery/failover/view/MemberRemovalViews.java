@@ -74,7 +74,7 @@ final class MemberRemovalViews {
         observed.definition().map(d -> Set.copyOf(GroupRegister.names(d.spec()))).orElse(Set.of());
     List<String> left =
         register.withFencingToken(group).stream().filter(vm -> !named.contains(vm)).toList();
-    ExclusiveCopies leavers = new ExclusiveCopies(view, group.namespace());
+    ExclusiveCopies leavers = new ExclusiveCopies(view, group);
     return new MemberRemoval.Observed(
         observed,
         goneSince,

@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.group.model.DiskChanges;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.SiteObjectName;
@@ -59,17 +60,19 @@ final class MemberViews {
     String namespace = group.namespace();
     Optional<VirtualMachineFact> vm = definition(cluster, namespace, name);
     Set<String> local = vm.map(v -> localDisks(cluster, namespace, name, v)).orElse(Set.of());
+    Optional<VirtualMachineInstanceFact> instance = instance(cluster, namespace, name);
+    Optional<SwappedDisks> swapped = SwappedDisks.of(vm, instance);
     Stream<String> claims =
         vm.or(() -> twin(cluster, namespace, name)).stream()
             .flatMap(
                 v ->
                     Stream.concat(
-                        v.claims().stream(),
+                        swapped.map(disks -> disks.in(v.claims())).orElse(v.claims()).stream(),
                         view.stateDisks(cluster.name(), namespace, name).stream()));
     return new Member(
         name,
         vm,
-        instance(cluster, namespace, name),
+        instance,
         view.launchers(cluster.name(), namespace, name),
         claims
             .filter(claim -> !local.contains(claim))

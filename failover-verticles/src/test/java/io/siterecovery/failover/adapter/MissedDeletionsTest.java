@@ -31,7 +31,6 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.KubernetesFailure;
 import io.vertx.core.Future;
@@ -51,17 +50,20 @@ class MissedDeletionsTest {
   private static final ClusterId WEST = new ClusterId("west");
   private static final GroupId GROUP = new GroupId("shop", "web");
   private static final ObjectMeta META = new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of());
+  private static final FactKey COPY =
+      new FactKey("west", VIRTUAL_MACHINE.qualified(), "shop", "db");
   private static final CustomResourceFact RESOURCE =
       new CustomResourceFact(META, List.of(), NOTHING, NOTHING);
 
   private final TenantView view = new TenantView(_ -> {});
   private final InMemoryCluster quorum = new InMemoryCluster(FactKey.QUORUM);
+  private final InMemoryCluster east = new InMemoryCluster("east");
   private final Ports ports =
       new Ports(
           SampleTenant.between("east", "west"),
           "us",
           quorum,
-          new InMemoryCluster("east"),
+          east,
           new InMemoryCluster("west"),
           SampleServices.answering(EventWriter.class, (_, _) -> null),
           new ManualTime(Instant.EPOCH));
@@ -104,14 +106,22 @@ class MissedDeletionsTest {
 
   @Test
   void the_deletion_of_a_copied_object() {
-    ResourceKind kind = ResourceKind.PERSISTENT_VOLUME_CLAIM;
-    var copy = new MemberRemoval.ManagedObject(kind, "shop", "disk", "u");
-    forgets(
-        new FactKey("west", kind.qualified(), "shop", "disk"),
-        RESOURCE,
-        () ->
-            departures.execute(
-                GROUP, new MemberRemoval.Step.Delete(WEST, copy, List.of()), Set.of()));
+    east.create(
+        VIRTUAL_MACHINE, ResponseFacts.object(VIRTUAL_MACHINE, "shop", "db", Map.of(), Map.of()));
+    forgets(COPY, RESOURCE, this::deleteCopy);
+  }
+
+  @Test
+  void but_a_copy_stays_if_its_original_has_been_deleted_since_the_decision() {
+    view.apply(COPY, RESOURCE);
+    assertThat(deleteCopy().cause()).hasMessageContaining("has just been deleted");
+    assertThat(view.get(COPY)).contains(RESOURCE);
+  }
+
+  private Future<?> deleteCopy() {
+    var copy = new MemberRemoval.ManagedObject(VIRTUAL_MACHINE, "shop", "db", "u");
+    return departures.execute(
+        GROUP, new MemberRemoval.Step.Delete(WEST, copy, List.of()), Set.of());
   }
 
   /** The group gets a new record then. */

@@ -160,7 +160,9 @@ class DefinitionPairsTest {
     }
     volume("east", "pv-0", "Released", "disk");
     volume("east", "pv-00", "Bound", "second");
-    assertThat(outdated()).as("one is another disk by now").containsExactly("pv-0", "pv-000");
+    assertThat(outdated())
+        .as("one is another disk by now, and one is the last copy")
+        .containsExactly("pv-0");
     claim("east", "disk", null, "Pending", null);
     assertThat(outdated()).as("nobody knows yet which it will be").isEmpty();
   }

@@ -3,6 +3,8 @@ package io.siterecovery.failover.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
@@ -50,6 +52,7 @@ class StartGuardsTest {
   private ObjectNode namespace = ResourceJson.mapper().createObjectNode();
   private BootRelease decision = new BootRelease(Set.of(), Set.of());
   private List<String> instances = List.of();
+  private String booted = "";
   private KubernetesFailure.@Nullable Reason refusal;
   private final DeploymentServices services =
       SampleServices.of(
@@ -114,7 +117,22 @@ class StartGuardsTest {
     reconcile();
     boot("boot-2");
     assertThat(reconcile()).contains(guard("boot-2", Set.of()));
-    assertThat(calls).containsExactly("list GroupOwnership", "mergePatch Namespace");
+    assertThat(calls).containsExactly("list Node", "list GroupOwnership", "mergePatch Namespace");
+  }
+
+  @Test
+  void a_boot_that_was_released_without_kafka_stays_released_while_the_view_is_behind() {
+    reconcile();
+    booted = "boot-2";
+    namespace
+        .withObject("/metadata/annotations")
+        .properties()
+        .forEach(
+            one ->
+                one.setValue(
+                    TextNode.valueOf(one.getValue().asText().replace("boot-1", "boot-2"))));
+    time.pass(Duration.ofMinutes(5));
+    assertThat(reconcile()).contains(guard("boot-2", Set.of()));
   }
 
   @Test
@@ -214,6 +232,7 @@ class StartGuardsTest {
           case "get" -> Optional.of(KubernetesJson.object(namespace));
           case "mergePatch" -> KubernetesJson.object(namespace);
           case "find" -> kind.equals(ResourceKind.VIRTUAL_MACHINE) ? List.of() : instances;
+          case "list" -> kind.equals(ResourceKind.NODE) ? List.of(node()) : List.of();
           default -> List.of();
         });
   }
@@ -223,7 +242,14 @@ class StartGuardsTest {
         FactKey.reachability(site), new ReachabilityFact(reachable, reachable, since, site, ""));
   }
 
+  private GenericKubernetesResource node() {
+    ObjectNode node = ResourceJson.mapper().createObjectNode();
+    node.withObject("/status/nodeInfo").put("bootID", booted);
+    return KubernetesJson.object(node);
+  }
+
   private void boot(String id) {
+    booted = id;
     apply(
         ResourceKind.NODE,
         "",

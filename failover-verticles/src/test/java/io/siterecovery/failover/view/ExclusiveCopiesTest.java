@@ -11,6 +11,7 @@ import io.siterecovery.failover.core.group.membership.MemberRemoval.ManagedObjec
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -54,7 +55,7 @@ class ExclusiveCopiesTest {
             Map.of(),
             Optional.empty(),
             false);
-    return new ExclusiveCopies(view, "shop")
+    return new ExclusiveCopies(view, new GroupId("shop", "group"))
         .of(
             member(List.of(disk)),
             member(List.of()),

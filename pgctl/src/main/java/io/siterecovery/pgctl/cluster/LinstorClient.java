@@ -10,10 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The LINSTOR controller of a deployment, called with the user's own permissions. */
@@ -24,7 +21,10 @@ public final class LinstorClient {
   /** LINSTOR responds to a change only after all satellites have applied it. */
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  public record Replica(String resource, String node, boolean hasDisk, boolean isUpToDate) {}
+  public record Replica(
+      String resource, String node, boolean hasDisk, boolean isUpToDate, long allocatedKib) {}
+
+  public record Pool(String node, String name, long freeKib) {}
 
   private final ApiServer api;
   private final String base;
@@ -98,27 +98,38 @@ public final class LinstorClient {
                             .valueStream()
                             .allMatch(
                                 volume ->
-                                    volume.at("/state/disk_state").asText().equals("UpToDate"))))
+                                    volume.at("/state/disk_state").asText().equals("UpToDate")),
+                    replica
+                        .path("volumes")
+                        .valueStream()
+                        .mapToLong(volume -> volume.path("allocated_size_kib").asLong())
+                        .sum()))
         .toList();
   }
 
   /** The storage pools of each node that is online, without the diskless ones. */
-  public Map<String, Set<String>> onlinePools() {
-    List<String> online =
-        api.get(base + "/nodes")
-            .valueStream()
-            .filter(node -> node.path("connection_status").asText().equals("ONLINE"))
-            .map(node -> node.path("name").asText())
-            .toList();
+  public List<String> onlineNodes() {
+    return api.get(base + "/nodes")
+        .valueStream()
+        .filter(node -> node.path("connection_status").asText().equals("ONLINE"))
+        .map(node -> node.path("name").asText())
+        .toList();
+  }
+
+  /** The pools of online nodes that can hold data. */
+  public List<Pool> onlinePools() {
+    List<String> online = onlineNodes();
     return api.get(base + "/view/storage-pools")
         .valueStream()
         .filter(pool -> online.contains(pool.path("node_name").asText()))
         .filter(pool -> !pool.path("provider_kind").asText().equals("DISKLESS"))
-        .collect(
-            Collectors.groupingBy(
-                pool -> pool.path("node_name").asText(),
-                Collectors.mapping(
-                    pool -> pool.path("storage_pool_name").asText(), Collectors.toSet())));
+        .map(
+            pool ->
+                new Pool(
+                    pool.path("node_name").asText(),
+                    pool.path("storage_pool_name").asText(),
+                    pool.path("free_capacity").asLong(Long.MAX_VALUE)))
+        .toList();
   }
 
   /** Removes a node with all its replicas. LINSTOR refuses this for a node that is connected. */

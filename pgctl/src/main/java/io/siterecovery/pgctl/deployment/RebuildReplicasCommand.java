@@ -18,11 +18,12 @@ import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.Zone;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -79,7 +80,8 @@ final class RebuildReplicasCommand implements Callable<Integer> {
   public Integer call() {
     Zone zone = zone();
     List<Group> groups = incompleteGroups(zone);
-    List<String> commands = groups.stream().flatMap(RebuildReplicasCommand::commands).toList();
+    List<ManualCommand> commands =
+        groups.stream().flatMap(RebuildReplicasCommand::commands).toList();
     boolean succeeded = true;
     if (commands.isEmpty()) {
       clusters
@@ -129,24 +131,24 @@ final class RebuildReplicasCommand implements Callable<Integer> {
         .toList();
   }
 
-  private static Stream<String> commands(Group group) {
+  private static Stream<ManualCommand> commands(Group group) {
     return group.findings().stream()
         .filter(finding -> finding.reason().equals(Group.REBUILT))
         .flatMap(finding -> Stream.ofNullable(finding.action()))
-        .flatMap(action -> orEmpty(action.commands()).stream())
-        .map(ManualCommand::command);
+        .flatMap(action -> orEmpty(action.commands()).stream());
   }
 
-  private boolean rebuild(Zone zone, List<String> commands) {
+  private boolean rebuild(Zone zone, List<ManualCommand> commands) {
     try {
       LinstorClient linstor = linstor(zone);
-      ReplicaChanges changes = ReplicaChanges.of(commands, linstor.replicas());
+      Function<String, Set<String>> sameSite = sameSite(zone);
+      ReplicaChanges changes = ReplicaChanges.of(commands, linstor.replicas(), sameSite);
       if (changes.isEmpty()) {
         clusters.terminal().success("LINSTOR already has the replicas");
         return true;
       }
       print(changes);
-      return dryRun || (isConfirmed(changes) && apply(changes, linstor));
+      return dryRun || (isConfirmed(changes) && apply(changes, linstor, sameSite));
     } catch (Failure e) {
       throw e.isRejection()
           ? new Failure(
@@ -155,6 +157,19 @@ final class RebuildReplicasCommand implements Callable<Integer> {
                   + ". This command needs access to LINSTOR's API. Run it as a cluster administrator, or run the linstor commands that pgctl status lists")
           : e;
     }
+  }
+
+  private Function<String, Set<String>> sameSite(Zone zone) {
+    List<Set<String>> sites =
+        Stream.of("primary", "dr")
+            .map(
+                role ->
+                    site(zone, role).listMetadata(ResourceKind.NODE, null).stream()
+                        .map(node -> node.path("name").asText())
+                        .collect(Collectors.toSet()))
+            .toList();
+    return node ->
+        sites.stream().filter(nodes -> nodes.contains(node)).findFirst().orElse(Set.of(node));
   }
 
   private LinstorClient linstor(Zone zone) {
@@ -210,16 +225,17 @@ final class RebuildReplicasCommand implements Callable<Integer> {
   }
 
   /** One full pool or missing node does not keep the other disks from being replicated. */
-  private boolean apply(ReplicaChanges changes, LinstorClient linstor) {
+  private boolean apply(
+      ReplicaChanges changes, LinstorClient linstor, Function<String, Set<String>> sameSite) {
     Terminal terminal = clusters.terminal();
     for (String node : changes.lostNodes()) {
       linstor.loseNode(node);
       terminal.success("Removed the lost node " + node);
     }
-    Map<String, Set<String>> pools = awaitPools(changes, linstor);
+    var placed = changes.placed(awaitPools(changes, linstor, sameSite), sameSite);
     boolean complete = true;
-    for (ReplicaChanges.Creation creation : changes.creations()) {
-      complete &= create(creation, pools, linstor);
+    for (var creation : placed.entrySet()) {
+      complete &= create(creation.getKey(), creation.getValue(), linstor);
     }
     terminal.println(
         complete
@@ -229,13 +245,16 @@ final class RebuildReplicasCommand implements Callable<Integer> {
   }
 
   /** A new node with the name of an old one can register only after that one was removed. */
-  private Map<String, Set<String>> awaitPools(ReplicaChanges changes, LinstorClient linstor) {
+  private List<LinstorClient.Pool> awaitPools(
+      ReplicaChanges changes, LinstorClient linstor, Function<String, Set<String>> sameSite) {
 
     try (ProgressPrinter printer =
         new ProgressPrinter(clusters.terminal(), "waiting for the new nodes to join LINSTOR")) {
       while (true) {
-        Map<String, Set<String>> pools = linstor.onlinePools();
-        if (changes.creations().stream().allMatch(one -> one.isPossible(pools))
+        List<String> online = linstor.onlineNodes();
+        List<LinstorClient.Pool> pools = linstor.onlinePools();
+        if (changes.placed(pools, sameSite).entrySet().stream()
+                .allMatch(one -> online.contains(one.getKey().node()) && one.getValue().isPresent())
             || printer.elapsed().toSeconds() >= timeout) {
           return pools;
         }
@@ -245,14 +264,17 @@ final class RebuildReplicasCommand implements Callable<Integer> {
   }
 
   private boolean create(
-      ReplicaChanges.Creation one, Map<String, Set<String>> pools, LinstorClient linstor) {
+      ReplicaChanges.Creation wanted,
+      Optional<ReplicaChanges.Creation> placed,
+      LinstorClient linstor) {
     Terminal terminal = clusters.terminal();
-    if (!one.isPossible(pools)) {
+    if (placed.isEmpty()) {
       terminal.failure(
-          "%s: %s is not online in LINSTOR. Register the node and its storage pool"
-              .formatted(one.resource(), one.location()));
+          "%s: %s is not online in LINSTOR or has no room, and no other node of its site can take the replica. Register the node and its storage pool, or extend the pool"
+              .formatted(wanted.resource(), wanted.location()));
       return false;
     }
+    ReplicaChanges.Creation one = placed.get();
     try {
       linstor.createReplica(one.node(), one.resource(), one.pool());
     } catch (Failure e) {

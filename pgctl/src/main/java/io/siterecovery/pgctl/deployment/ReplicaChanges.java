@@ -1,14 +1,19 @@
 package io.siterecovery.pgctl.deployment;
 
+import io.siterecovery.model.ManualCommand;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.LinstorClient.Pool;
 import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,17 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Replica> replicas) {
 
-  private static final String NAME = "(\\w[\\w.-]*)";
-  private static final Pattern LOST = Pattern.compile("linstor node lost " + NAME);
-  private static final Pattern CREATE =
-      Pattern.compile("linstor resource create %s %1$s(?: --storage-pool %1$s)?".formatted(NAME));
-
   record Creation(String node, String resource, @Nullable String pool) {
-
-    boolean isPossible(Map<String, Set<String>> pools) {
-      Set<String> own = pools.get(node);
-      return own != null && (pool == null || own.contains(pool));
-    }
 
     String location() {
       return pool == null ? node : "%s (storage pool %s)".formatted(node, pool);
@@ -39,23 +34,32 @@ record ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Rep
   }
 
   /**
+   * @param sameSite the nodes of a node's cluster, including itself
    * @throws Failure if a command is unknown, or a disk would have nothing to sync from
    */
-  static ReplicaChanges of(List<String> commands, List<Replica> replicas) {
+  static ReplicaChanges of(
+      List<ManualCommand> commands,
+      List<Replica> replicas,
+      Function<String, Set<String>> sameSite) {
     Set<String> lost = new TreeSet<>();
     List<Creation> creations = new ArrayList<>();
-    for (String command : new TreeSet<>(commands)) {
-      Matcher node = LOST.matcher(command);
-      Matcher create = CREATE.matcher(command);
-      if (node.matches()) {
-        lost.add(node.group(1));
-      } else if (create.matches()) {
-        creations.add(new Creation(create.group(1), create.group(2), create.group(3)));
+    for (ManualCommand command :
+        commands.stream()
+            .distinct()
+            .sorted(Comparator.comparing(ManualCommand::command))
+            .toList()) {
+      ManualCommand.LinstorChange change = command.linstor();
+      if (change != null && change.type().equals(ManualCommand.LinstorChange.REMOVE_NODE)) {
+        lost.add(change.node());
+      } else if (change != null
+          && change.type().equals(ManualCommand.LinstorChange.ADD_REPLICA)
+          && change.resource() != null) {
+        creations.add(new Creation(change.node(), change.resource(), change.pool()));
       } else {
         throw new Failure(
             Failure.Kind.REFUSED,
-            "nothing was changed: a group lists the unknown command %s. Upgrade pgctl"
-                .formatted(Failure.quoted(command)));
+            "nothing was changed: a group lists the unknown command %s. Upgrade pgctl, the CRDs and the control plane to the same release"
+                .formatted(Failure.quoted(command.command())));
       }
     }
     lost.retainAll(replicas.stream().map(Replica::node).collect(Collectors.toSet()));
@@ -68,9 +72,44 @@ record ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Rep
                 creation ->
                     listed
                         .remaining(creation.resource)
-                        .noneMatch(replica -> replica.node().equals(creation.node)))
+                        .noneMatch(
+                            replica -> sameSite.apply(creation.node).contains(replica.node())))
             .toList(),
         replicas);
+  }
+
+  /**
+   * Finds a node for each replica. Only LINSTOR knows the pools, so the listed node may lack the
+   * pool or the room. The replica then goes to the node of the same site with the most room.
+   *
+   * @return empty for a replica that fits nowhere
+   */
+  Map<Creation, Optional<Creation>> placed(
+      List<Pool> pools, Function<String, Set<String>> sameSite) {
+    Map<Pool, Long> free = new LinkedHashMap<>();
+    pools.forEach(pool -> free.put(pool, pool.freeKib()));
+    Map<String, String> substitutes = new HashMap<>();
+    Map<Creation, Optional<Creation>> placed = new LinkedHashMap<>();
+    for (Creation wanted : creations) {
+      long needed = remaining(wanted.resource).mapToLong(Replica::allocatedKib).max().orElse(0);
+      // Disks that were to share a node, as those of one VM do, still share one.
+      String preferred = substitutes.getOrDefault(wanted.node, wanted.node);
+      Optional<Pool> best =
+          pools.stream()
+              .filter(pool -> sameSite.apply(wanted.node).contains(pool.node()))
+              .filter(pool -> wanted.pool == null || wanted.pool.equals(pool.name()))
+              .filter(pool -> free.getOrDefault(pool, 0L) > needed)
+              .max(
+                  Comparator.comparing((Pool pool) -> pool.node().equals(preferred))
+                      .thenComparing(pool -> free.getOrDefault(pool, 0L)));
+      best.ifPresent(
+          pool -> {
+            free.merge(pool, -needed, Long::sum);
+            substitutes.put(wanted.node, pool.node());
+          });
+      placed.put(wanted, best.map(pool -> new Creation(pool.node(), wanted.resource, pool.name())));
+    }
+    return placed;
   }
 
   boolean isEmpty() {

@@ -7,8 +7,11 @@ import io.siterecovery.pgctl.output.OutputFormat;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.overview.ClusterSurvey;
 import io.siterecovery.pgctl.overview.Overview;
+import io.siterecovery.pgctl.release.HeldVms;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,8 +47,20 @@ public final class ShowStatusCommand implements Callable<Integer> {
     Terminal terminal = clusters.terminal();
     clusters.useShortTimeout();
     Overview overview = new Overview(ClusterSurvey.withVms(clusters, clusters.namespace));
-    StatusReport report =
-        new StatusReport(overview, StatusAdvice.of(overview, clusters.namespace), clusters::scoped);
+    // Held VMs come first, because they are down, and the outage that holds them may last.
+    List<StatusAdvice> findings =
+        Stream.concat(
+                HeldVms.of(overview, clusters.namespace).stream()
+                    .map(
+                        held ->
+                            StatusAdvice.of(held.finding(), overview, Optional.empty())
+                                .then(
+                                    "Check the other site and release them",
+                                    "pgctl release " + held.site().name())),
+                StatusAdvice.of(overview, clusters.namespace).stream())
+            .sorted(StatusAdvice.BY_SEVERITY)
+            .toList();
+    StatusReport report = new StatusReport(overview, findings, clusters::scoped);
     if (format.raw()) {
       terminal.document(format.of(List.of(report.json()), true));
     } else {

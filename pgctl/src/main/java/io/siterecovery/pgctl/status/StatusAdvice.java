@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A finding as {@code pgctl status} prints it, with its action as a command. */
 record StatusAdvice(Finding finding, Optional<String> deployment, Optional<NextStep> next) {
+  static final Comparator<StatusAdvice> BY_SEVERITY =
+      Comparator.comparingInt(one -> Finding.SEVERITIES.indexOf(one.finding().severity()));
 
   /**
    * @param command a complete command line without placeholders, starting with {@code pgctl}. It
@@ -59,9 +61,7 @@ record StatusAdvice(Finding finding, Optional<String> deployment, Optional<NextS
     return withEachCommandOnce(
         Stream.concat(
                 own.stream(), reported.stream().filter(one -> !keys.contains(one.finding().key())))
-            .sorted(
-                Comparator.comparingInt(
-                    one -> Finding.SEVERITIES.indexOf(one.finding().severity())))
+            .sorted(BY_SEVERITY)
             .toList());
   }
 

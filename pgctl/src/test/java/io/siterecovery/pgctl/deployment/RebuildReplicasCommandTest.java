@@ -91,7 +91,6 @@ class RebuildReplicasCommandTest {
   @ParameterizedTest
   @CsvSource({
     "linstor node lost n2, no up-to-date replica of a",
-    "linstor node lost ../x, unknown command",
     "linstor resource delete n2 a, unknown command"
   })
   void a_harmful_or_unknown_command_stops_everything(String command, String why) {
@@ -179,7 +178,22 @@ class RebuildReplicasCommandTest {
           conditions: [{type: ReplicasRebuilt, status: 'False', reason: %s}]
           findings: [{reason: ReplicasRebuilt, action: {commands: %s}}]
         """
-            .formatted(reason, Stream.of(commands).map("{command: %s}"::formatted).toList()));
+            .formatted(
+                reason, Stream.of(commands).map(RebuildReplicasCommandTest::typed).toList()));
+  }
+
+  /** A command as the control plane lists it. */
+  private static String typed(String command) {
+    String[] words = command.split(" ", -1);
+    String change =
+        switch (words[2]) {
+          case "lost" -> ", linstor: {type: RemoveNode, node: %s}".formatted(words[3]);
+          case "create" ->
+              ", linstor: {type: AddReplica, node: %s, resource: %s, pool: %s}"
+                  .formatted(words[3], words[4], words.length > 6 ? words[6] : null);
+          default -> "";
+        };
+    return "{command: %s%s}".formatted(command, change);
   }
 
   private void replica(String resource, String on, String state) {

@@ -8,6 +8,7 @@ import static io.vertx.micrometer.MetricsDomain.NET_CLIENT;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.siterecovery.platform.AddressRules;
@@ -58,7 +59,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The control plane's process: configuration, metrics, health endpoints, tenants and their modules.
  */
-public final class ControlPlane implements TenantVerticle.Environment {
+public final class ControlPlane {
 
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
 
@@ -88,6 +89,7 @@ public final class ControlPlane implements TenantVerticle.Environment {
   private final Tenants tenants;
   private final Context tenantsContext;
   private final PartitionMembership membership;
+  private final OutageTenants outageTenants;
 
   /**
    * Creates all parts without starting them.
@@ -119,19 +121,25 @@ public final class ControlPlane implements TenantVerticle.Environment {
             .orElseGet(PartitionAssignment.Mode.Pooled::new);
     this.quorum =
         new QuorumClients(vertx, quorumKubeconfig, configuration.kubernetesDeadline(), clients);
-    this.tenants =
-        new Tenants(
-            quorum.platform(),
-            mode,
-            (name, queue, whenGone) ->
-                new TenantSupervisor(
-                    vertx,
-                    name,
-                    queue,
-                    tenant -> TenantVerticle.deploy(vertx, this, tenant),
-                    whenGone));
+    this.tenants = tenants(mode, false);
     this.tenantsContext = vertx.getOrCreateContext();
     this.membership = new PartitionMembership(configuration.kafka(), mode, this::shareChanged);
+    this.outageTenants =
+        new OutageTenants(vertx, kafka.writer(), membership, () -> tenants(mode, true));
+  }
+
+  private Tenants tenants(PartitionAssignment.Mode mode, boolean forKafkaOutage) {
+    TenantVerticle.Environment environment = new Environment(forKafkaOutage);
+    return new Tenants(
+        quorum.platform(),
+        mode,
+        (name, queue, whenGone) ->
+            new TenantSupervisor(
+                vertx,
+                name,
+                queue,
+                tenant -> TenantVerticle.deploy(vertx, environment, tenant),
+                whenGone));
   }
 
   /** Starts all parts; completes with the HTTP port. Tenants start as they are found. */
@@ -150,6 +158,7 @@ public final class ControlPlane implements TenantVerticle.Environment {
         () -> Meters.values(metrics, Metric.CREDENTIAL_AGE).max().orElse(0));
     quorum.platform().identify();
     tenantsContext.runOnContext(now -> tenants.start());
+    tenantsContext.runOnContext(now -> outageTenants.start());
     membership.start();
     return new HttpEndpoints(vertx, tenants, membership, kafka, metrics)
         .listen(configuration.httpHost(), configuration.httpPort())
@@ -179,6 +188,7 @@ public final class ControlPlane implements TenantVerticle.Environment {
     membership
         .leave()
         .eventually(tenants::stop)
+        .eventually(this::stopOutageTenants)
         .eventually(kafka::close)
         .onComplete(done -> quorum.close())
         .eventually(vertx::close)
@@ -192,56 +202,74 @@ public final class ControlPlane implements TenantVerticle.Environment {
     }
   }
 
-  @Override
-  public List<ServiceModule> modules() {
-    return modules;
+  private Future<Void> stopOutageTenants() {
+    Promise<Void> stopped = Promise.promise();
+    tenantsContext.runOnContext(now -> outageTenants.stop().onComplete(stopped));
+    return stopped.future();
   }
 
-  @Override
-  public KubernetesCluster newQuorumClient(Tenant tenant) {
-    return quorum.of(tenant);
-  }
+  private final class Environment implements TenantVerticle.Environment {
+    private final boolean forKafkaOutage;
 
-  @Override
-  public ClusterClients clients() {
-    return clients;
-  }
-
-  @Override
-  public TenantContext context(
-      Tenant tenant, KubernetesCluster quorum, KubernetesCluster primary, KubernetesCluster dr) {
-    return new TenantContext(
-        vertx,
-        tenant,
-        "%08d-%06d-%s"
-            .formatted(membership.generation(tenant.name()), starts.incrementAndGet(), instanceId),
-        quorum,
-        primary,
-        dr,
-        kafka.reader(),
-        kafka.writer(tenant.name(), tenant.granted().eventBytesPerSecond()),
-        metrics,
-        configuration,
-        clock,
-        clients.services(vertx, addresses.granting(tenant.granted())));
-  }
-
-  @Override
-  public AddressRules addresses() {
-    return addresses;
-  }
-
-  @Override
-  public Optional<String> quorumSite() {
-    if (quorum.platform().siteId().isEmpty()) {
-      quorum.platform().identify();
+    Environment(boolean forKafkaOutage) {
+      this.forKafkaOutage = forKafkaOutage;
     }
-    return quorum.platform().siteId();
-  }
 
-  @Override
-  public Duration kubernetesDeadline() {
-    return configuration.kubernetesDeadline();
+    @Override
+    public List<ServiceModule> modules() {
+      return modules.stream()
+          .filter(module -> module.isForKafkaOutages() == forKafkaOutage)
+          .toList();
+    }
+
+    @Override
+    public KubernetesCluster newQuorumClient(Tenant tenant) {
+      return quorum.of(tenant);
+    }
+
+    @Override
+    public ClusterClients clients() {
+      return clients;
+    }
+
+    @Override
+    public TenantContext context(
+        Tenant tenant, KubernetesCluster quorum, KubernetesCluster primary, KubernetesCluster dr) {
+      return new TenantContext(
+          vertx,
+          tenant,
+          "%08d-%06d-%s"
+              .formatted(
+                  membership.generation(tenant.name()), starts.incrementAndGet(), instanceId),
+          quorum,
+          primary,
+          dr,
+          kafka.reader(),
+          kafka.writer(tenant.name(), tenant.granted().eventBytesPerSecond()),
+          // The same tenant may be running twice, and its meters must not replace each other.
+          forKafkaOutage ? new SimpleMeterRegistry() : metrics,
+          configuration,
+          clock,
+          clients.services(vertx, addresses.granting(tenant.granted())));
+    }
+
+    @Override
+    public AddressRules addresses() {
+      return addresses;
+    }
+
+    @Override
+    public Optional<String> quorumSite() {
+      if (quorum.platform().siteId().isEmpty()) {
+        quorum.platform().identify();
+      }
+      return quorum.platform().siteId();
+    }
+
+    @Override
+    public Duration kubernetesDeadline() {
+      return configuration.kubernetesDeadline();
+    }
   }
 
   private static String hostName() {

@@ -79,12 +79,14 @@ public final class References {
     JsonNode matcher = vm.path("spec").path(field);
     String kind = matcher.path("kind").asText();
     boolean namespaced = kind.equalsIgnoreCase(own.kind()) || kind.equalsIgnoreCase(own.plural());
+    // A VM with a revision starts from that alone.
+    String revision = revision(vm, field);
     add(
         namespaced ? own : cluster,
         namespaced ? namespace : "",
         matcher.path("name").asText(),
-        false);
-    add(ResourceKind.CONTROLLER_REVISION, namespace, revision(vm, field), false);
+        !revision.isEmpty());
+    add(ResourceKind.CONTROLLER_REVISION, namespace, revision, false);
   }
 
   private void volume(JsonNode volume) {

@@ -40,7 +40,7 @@ class ReferencesTest {
                         - {name: i, persistentVolumeClaim: {claimName: disk}}
                 """))
         .containsExactly(
-            "VirtualMachineClusterInstancetype u1.medium",
+            "VirtualMachineClusterInstancetype u1.medium (optional)",
             "ControllerRevision shop/web-u1-1",
             "VirtualMachinePreference shop/linux",
             "ServiceAccount shop/launcher",
@@ -137,7 +137,7 @@ class ReferencesTest {
                   preferenceRef: {controllerRevisionRef: {name: of-nothing}}
                 """))
         .containsExactly(
-            "VirtualMachineClusterInstancetype u1.medium",
+            "VirtualMachineClusterInstancetype u1.medium (optional)",
             "ControllerRevision shop/web-u1-2",
             "Secret shop/pull (optional)",
             "PriorityClass gold",

@@ -224,6 +224,7 @@ public final class KubernetesApiServer implements AutoCloseable {
     if (running != null) {
       deployment = null;
       await(vertx.undeploy(running));
+      cluster.dropCaches();
     }
   }
 

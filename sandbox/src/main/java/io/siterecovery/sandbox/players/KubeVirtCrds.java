@@ -39,6 +39,7 @@ final class KubeVirtCrds {
             plain(ResourceKind.INSTANCETYPE, "vminstancetype"),
             plain(ResourceKind.CLUSTER_INSTANCETYPE, "vmclusterinstancetype"),
             plain(ResourceKind.LIVE_MIGRATION, "vmim"),
+            plain(ResourceKind.VM_RESTORE, "vmrestore"),
             plain(ResourceKind.PREFERENCE, "vmpref"),
             plain(ResourceKind.CLUSTER_PREFERENCE, "vmcp"),
             plain(ResourceKind.NETWORK_ATTACHMENT, "net-attach-def"));
@@ -50,6 +51,7 @@ final class KubeVirtCrds {
             ResourceKind.VIRTUAL_MACHINE_INSTANCE,
             ResourceKind.KUBEVIRT,
             ResourceKind.LIVE_MIGRATION,
+            ResourceKind.VM_RESTORE,
             ResourceKind.INSTANCETYPE,
             ResourceKind.CLUSTER_INSTANCETYPE,
             ResourceKind.PREFERENCE,

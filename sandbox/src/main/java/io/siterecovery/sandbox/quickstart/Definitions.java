@@ -48,6 +48,8 @@ final class Definitions {
     storageClass
         .putObject("parameters")
         .put("linstor.csi.linbit.com/placementCount", "2")
+        .put("property.linstor.csi.linbit.com/BalanceResourcesEnabled", "false")
+        .put("property.linstor.csi.linbit.com/DrbdOptions/ForceInitialSync", "true")
         .put("linstor.csi.linbit.com/replicasOnDifferent", "topology.kubernetes.io/zone")
         .put("linstor.csi.linbit.com/storagePool", "fast")
         .put("property.linstor.csi.linbit.com/DrbdOptions/PeerDevice/c-min-rate", "20480")

@@ -1,5 +1,6 @@
 package io.siterecovery.tenants.core;
 
+import io.siterecovery.model.UserText;
 import io.siterecovery.tenants.core.InspectionResult.Linstor;
 import io.siterecovery.tenants.core.LinstorSatellite.Connection;
 import io.siterecovery.tenants.core.OnboardingPreflight.Check;
@@ -63,6 +64,11 @@ public final class LinstorChecks {
                   .collect(Collectors.joining(" and "))
               + ". With DRBD's defaults, the resync of a large, busy disk takes months, and a delay of 0.5 s drops a link: unless LINSTOR sets them elsewhere, copy them from deploy/linstor/two-sites/storage-class.yaml");
     }
+    inspection.classes().stream()
+        .filter(one -> one.replicas() > 1)
+        .flatMap(one -> one.risks().stream())
+        .limit(UserText.MAX_NAMED)
+        .forEach(warnings::add);
     if (!inspection.inPodNetwork().isEmpty()) {
       warnings.add(
           "LINSTOR satellites use the pod network ("

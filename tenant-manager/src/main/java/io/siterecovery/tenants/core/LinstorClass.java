@@ -3,6 +3,7 @@ package io.siterecovery.tenants.core;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.siterecovery.common.LinstorProperties;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +22,7 @@ import java.util.regex.Pattern;
  * @param localOnly whether DRBD volumes can be attached only to nodes with a replica
  * @param usesQuorum whether LINSTOR may turn on DRBD quorum and add a tie-breaker
  * @param unsetOptions the DRBD options that a replicated class should set for a WAN, but does not
+ * @param risks how LINSTOR can lose data of a replicated class, each with its fix
  */
 public record LinstorClass(
     String name,
@@ -28,7 +30,8 @@ public record LinstorClass(
     SortedMap<String, Integer> spreadBy,
     boolean localOnly,
     boolean usesQuorum,
-    List<String> unsetOptions) {
+    List<String> unsetOptions,
+    List<String> risks) {
 
   public static final String PROVISIONER = "linstor.csi.linbit.com";
 
@@ -45,6 +48,8 @@ public record LinstorClass(
     if (!storageClass.path("provisioner").asText().equals(PROVISIONER)) {
       return Optional.empty();
     }
+    Map<String, String> written = new HashMap<>();
+    storageClass.path("parameters").forEachEntry((key, value) -> written.put(key, value.asText()));
     Map<String, String> parameters = new HashMap<>();
     storageClass
         .path("parameters")
@@ -68,7 +73,10 @@ public record LinstorClass(
                     option ->
                         layers.contains("drbd")
                             && !parameters.containsKey(option.toLowerCase(Locale.ROOT)))
-                .toList()));
+                .toList(),
+            layers.contains("drbd")
+                ? LinstorProperties.advice(storageClass.at("/metadata/name").asText(), written)
+                : List.of()));
   }
 
   /** Whether the class asks LINSTOR to keep its replicas apart. */

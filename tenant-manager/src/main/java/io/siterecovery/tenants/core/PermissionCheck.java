@@ -69,8 +69,11 @@ final class PermissionCheck {
 
   /** What stops working without the permissions that ClusterRoles from older releases lack. */
   private static String lostWithout(List<RequiredPermission> denied) {
+    if (denied.stream().anyMatch(PermissionCheck::isForExemptions)) {
+      return "the HA controller can restart a VM at a site from which it has failed over";
+    }
     if (denied.stream().anyMatch(PermissionCheck::isForMigrations)) {
-      return "a live migration to another cluster cannot be detected, so the migrated VM would be restarted here";
+      return "a restore, or a live migration to another cluster, cannot be detected, so its VM would be restarted here";
     }
     if (denied.stream().anyMatch(PermissionCheck::isForCancellingStarts)) {
       return "pending start requests cannot be cancelled, so KubeVirt may start a halted VM";
@@ -131,8 +134,13 @@ final class PermissionCheck {
         || (right.resource().equals("pods") && right.verb().equals("delete"));
   }
 
+  private static boolean isForExemptions(RequiredPermission right) {
+    return right.resource().equals("pods") && right.verb().equals("patch");
+  }
+
   private static boolean isForMigrations(RequiredPermission right) {
-    return right.resource().equals("virtualmachineinstancemigrations");
+    return right.resource().equals("virtualmachineinstancemigrations")
+        || right.resource().equals("virtualmachinerestores");
   }
 
   private static boolean isForLimits(RequiredPermission right) {
@@ -152,6 +160,7 @@ final class PermissionCheck {
         || isForCancellingStarts(right)
         || isForRemoval(right)
         || isForMigrations(right)
+        || isForExemptions(right)
         || isForLimits(right);
   }
 

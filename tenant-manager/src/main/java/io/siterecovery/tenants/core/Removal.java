@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** Decides whether a deployment may be removed. */
 public final class Removal {
@@ -18,15 +19,25 @@ public final class Removal {
    */
   static final Duration FORCED_WAIT = Duration.ofSeconds(60);
 
+  /** The steps of a ProtectionRequest from the stop of its VM until the VM runs again. */
+  private static final Set<String> WITH_STOPPED_VM =
+      Set.of("StoppingVM", "CuttingOver", "StartingVM", "Undoing", "Releasing", "Returning");
+
   /**
    * What blocks a removal; empty if nothing does.
    *
    * @param ownerships the GroupOwnerships of the deployment
    * @param failovers its Failovers
+   * @param runs its RecoveryRuns
+   * @param requests its ProtectionRequests, and copies of those at the sites
    * @param primary name of its primary cluster
    */
   public static List<String> blockers(
-      List<JsonNode> ownerships, List<JsonNode> failovers, String primary) {
+      List<JsonNode> ownerships,
+      List<JsonNode> failovers,
+      List<JsonNode> runs,
+      List<JsonNode> requests,
+      String primary) {
     List<String> blockers = new ArrayList<>();
     for (JsonNode ownership : ownerships) {
       JsonNode spec = ownership.path("spec");
@@ -41,6 +52,18 @@ public final class Removal {
     for (JsonNode failover : failovers) {
       if ("InProgress".equals(failover.at("/status/status").asText())) {
         blockers.add("Failover " + failover.at("/metadata/name").asText() + " is running");
+      }
+    }
+    for (JsonNode run : runs) {
+      // It may have suspended VMs, which only its end starts again.
+      if (!run.path("status").has("state") && !run.at("/spec/dryRun").asBoolean()) {
+        blockers.add("RecoveryRun " + run.at("/metadata/name").asText() + " has not finished");
+      }
+    }
+    for (JsonNode request : requests) {
+      if (WITH_STOPPED_VM.contains(request.at("/status/step").asText())) {
+        blockers.add(
+            "ProtectionRequest " + request.at("/metadata/name").asText() + " is restarting its VM");
       }
     }
     return blockers;

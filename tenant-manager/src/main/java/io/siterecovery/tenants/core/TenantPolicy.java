@@ -25,7 +25,7 @@ public record TenantPolicy(
     Limits limits,
     boolean platformSite) {
 
-  static final String PROTOCOL = ApiGroups.PREFIX + "protocol";
+  static final String PROTOCOL = ApiGroups.PROTOCOL;
 
   /** The policy of a deployment whose Namespace has not been read yet. */
   public static final TenantPolicy DEFAULT =

@@ -60,6 +60,8 @@ record Removals(
     return Removal.blockers(
         list(ResourceKind.GROUP_OWNERSHIP, namespace),
         list(ResourceKind.FAILOVER, namespace),
+        list(ResourceKind.RECOVERY_RUN, namespace),
+        list(ResourceKind.PROTECTION_REQUEST, namespace),
         zone.path("spec").path("primary").path("name").asText());
   }
 
@@ -81,7 +83,7 @@ record Removals(
                 blockers.isEmpty()
                     ? "removing fencing tokens, synced resources, and Kafka topics and users"
                     : String.join("; ", blockers)
-                        + ". Fail back first, or set the annotation "
+                        + ". Fail back and let running operations finish, or set the annotation "
                         + FORCED
                         + "=true")));
     if (!blockers.isEmpty()) {

@@ -99,11 +99,22 @@ class DeploymentTest {
                     json(
                         """
                         {"metadata": {"name": "f2"}, "status": {"status": "Completed"}}""")),
+                List.of(
+                    json("{\"metadata\": {\"name\": \"open\"}, \"status\": {}}"),
+                    json(
+                        "{\"metadata\": {\"name\": \"ended\"}, \"status\": {\"state\": \"Failed\"}}")),
+                List.of(
+                    json(
+                        "{\"metadata\": {\"name\": \"halted\"}, \"status\": {\"step\": \"CuttingOver\"}}"),
+                    json(
+                        "{\"metadata\": {\"name\": \"done\"}, \"status\": {\"phase\": \"Protected\"}}")),
                 "east"))
         .containsExactly(
             "group a/away is failed over to west",
             "group a/between is failing over",
-            "Failover f1 is running");
+            "Failover f1 is running",
+            "RecoveryRun open has not finished",
+            "ProtectionRequest halted is restarting its VM");
   }
 
   @Test

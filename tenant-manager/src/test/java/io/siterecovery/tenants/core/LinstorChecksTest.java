@@ -179,12 +179,20 @@ class LinstorChecksTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"two-sites", "tie-breaker"})
-  void the_shipped_classes_set_the_options_for_a_wan(String layout) throws IOException {
-    Path file = Path.of("../deploy/linstor", layout, "storage-class.yaml");
-    assertThat(
-            LinstorClass.of(new YAMLMapper().readTree(file.toFile())).orElseThrow().unsetOptions())
-        .isEmpty();
+  @ValueSource(
+      strings = {
+        "two-sites/storage-class.yaml",
+        "two-sites/storage-class-async.yaml",
+        "tie-breaker/storage-class.yaml",
+        "tie-breaker/storage-class-async.yaml"
+      })
+  void the_shipped_classes_set_the_options_for_a_wan_and_those_that_protect_data(String file)
+      throws IOException {
+    LinstorClass shipped =
+        LinstorClass.of(new YAMLMapper().readTree(Path.of("../deploy/linstor", file).toFile()))
+            .orElseThrow();
+    assertThat(shipped.unsetOptions()).isEmpty();
+    assertThat(shipped.risks()).isEmpty();
   }
 
   @Test
@@ -193,7 +201,10 @@ class LinstorChecksTest {
     Finding finding = LinstorChecks.components(primary.observed());
     assertThat(finding.outcome()).isEqualTo(Outcome.WARNING);
     assertThat(finding.message())
-        .contains("class0 does not set DrbdOptions/PeerDevice/c-min-rate. ");
+        .contains("class0 does not set DrbdOptions/PeerDevice/c-min-rate. ")
+        .contains(
+            "set-property BalanceResourcesEnabled false",
+            "set-property DrbdOptions/ForceInitialSync true");
   }
 
   @Test

@@ -188,7 +188,7 @@ class OnboardingPreflightTest {
     Finding lost = linstor(List.of("a/b"), List.of(), List.of(), List.of());
     assertThat(lost.outcome()).isEqualTo(Outcome.WARNING);
     assertThat(lost.message()).endsWith("run the controller outside both sites").contains("(a/b)");
-    LinstorClass x = new LinstorClass("x", 2, new TreeMap<>(), true, true, List.of());
+    LinstorClass x = new LinstorClass("x", 2, new TreeMap<>(), true, true, List.of(), List.of());
     Finding local = linstor(List.of(), List.of(x), List.of(), List.of());
     assertThat(local.message()).contains("allowRemoteVolumeAccess", "storage class x");
     Finding apart = linstor(List.of(), List.of(), List.of("a/satellite"), List.of("a/s2"));

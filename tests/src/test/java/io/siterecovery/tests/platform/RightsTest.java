@@ -121,8 +121,8 @@ class RightsTest {
       assertThat(verbs(WORKLOAD, kind)).as(kind.kind()).containsOnly("list", "watch");
     }
     assertThat(verbs(WORKLOAD, ResourceKind.POD))
-        .as("a launcher is ended where guests are quiesced")
-        .containsOnly("list", "watch", "delete");
+        .as("a launcher is exempted from eviction, and ended where guests are quiesced")
+        .containsOnly("list", "watch", "patch", "delete");
   }
 
   @Test

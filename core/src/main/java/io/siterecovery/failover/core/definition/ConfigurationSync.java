@@ -40,11 +40,20 @@ record ConfigurationSync(ObjectSync sync) {
             && (new Overwrite(sync.kind(), sync.source(), sync.found().get()).isSiteSpecific()
                 || !unusable.isEmpty()
                 || (refusal.isPresent() && !sync.isOurs()));
-    return hasOwnVersion
+    return hasOwnVersion || isLeftToItsOperator()
         ? new Step.Nothing()
         : refusal
             .map(this::refuse)
             .orElseGet(() -> sync.createOrCompare(sync::create, this::compare));
+  }
+
+  /** An upgrade at the standby site may have removed a cluster-wide object on purpose. */
+  private boolean isLeftToItsOperator() {
+    return SIZES.contains(sync.kind())
+        && sync.pair().optional()
+        && sync.found().isEmpty()
+        && sync.source().at("/metadata/labels").has("app.kubernetes.io/managed-by")
+        && sync.id().namespace().isEmpty();
   }
 
   private Step refuse(String why) {

@@ -35,10 +35,10 @@ record OutdatedDisks(Direction direction, boolean correctsDrift) {
   }
 
   /**
-   * Deletes a PVC with outdated TPM or EFI state, because KubeVirt could pick either of two such
-   * PVCs. The PV is kept. The PVC is also kept if Site Recovery did not create it and the source
-   * never used its volume, because it may hold the only copy of that state, for example after a
-   * site loss.
+   * Deletes a PVC with outdated TPM, EFI or changed block tracking state, because KubeVirt could
+   * pick either of two such PVCs. The PV is kept. The PVC is also kept if Site Recovery did not
+   * create it and the source never used its volume, because it may hold the only copy of that
+   * state, for example after a site loss.
    */
   Step state(ObjectRef id, JsonNode state, boolean handedOver) {
     if (isDeleting(state)) {
@@ -49,7 +49,7 @@ record OutdatedDisks(Direction direction, boolean correctsDrift) {
       return new Step.Discard(state.at("/metadata/resourceVersion").asText());
     }
     String why =
-        ("on %s holds outdated TPM or EFI state, which KubeVirt might use to start the VM."
+        ("on %s holds outdated TPM, EFI or changed block tracking state, which KubeVirt might use to start the VM."
                 + " It is not deleted automatically because %s. Delete it, or remove its label on that cluster: %s")
             .formatted(
                 direction.to(),

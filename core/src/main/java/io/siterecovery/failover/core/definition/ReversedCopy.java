@@ -33,20 +33,32 @@ record ReversedCopy(JsonNode source, JsonNode found) {
     return isOriginal()
         && !copied.isEmpty()
         && !copied.equals(annotate(found, ApiGroups.CARRIED_SPEC))
-        && !copied.equals(digest(found))
-        && !copied.equals(digest(beforeItsStop()))
+        && withAnyPowerState().map(ReversedCopy::digest).noneMatch(copied::equals)
         && !DefinitionCopy.formerDigests(ResourceKind.VIRTUAL_MACHINE, found).contains(copied);
   }
 
-  /** An owner's stop replaces the run strategy, which only the copy remembers. That is no edit. */
-  private JsonNode beforeItsStop() {
-    String strategy = annotate(source, ApiGroups.RUN_STRATEGY);
-    if (strategy.isEmpty() || !found.at("/spec/runStrategy").asText().equals(RunStrategy.HALTED)) {
-      return found;
-    }
-    ObjectNode before = found.deepCopy();
-    before.withObject("/spec").put("runStrategy", strategy);
-    return before;
+  /** The digest includes the run strategy, which each stop and start changes. That is no edit. */
+  private Stream<JsonNode> withAnyPowerState() {
+    Stream<JsonNode> others =
+        Stream.of(
+                RunStrategy.ALWAYS,
+                "RerunOnFailure",
+                RunStrategy.MANUAL,
+                RunStrategy.ONCE,
+                RunStrategy.HALTED,
+                "")
+            .map(
+                strategy -> {
+                  ObjectNode vm = found.deepCopy();
+                  vm.withObject("/metadata/annotations").remove(ApiGroups.RUN_STRATEGY);
+                  ObjectNode spec =
+                      vm.withObject("/spec").remove(List.of("running", "runStrategy"));
+                  if (!strategy.isEmpty()) {
+                    spec.put("runStrategy", strategy);
+                  }
+                  return vm;
+                });
+    return Stream.concat(Stream.of(found), others);
   }
 
   /**

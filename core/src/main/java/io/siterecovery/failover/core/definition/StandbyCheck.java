@@ -16,6 +16,16 @@ public interface StandbyCheck {
     return true;
   }
 
+  /** Which disks the guest uses instead of those in its spec, as a sentence. */
+  default Optional<String> swappedDisks() {
+    return Optional.empty();
+  }
+
+  /** Whether the VM is in the fence of the standby site. */
+  default boolean isFenced() {
+    return false;
+  }
+
   /** Whether a new disk may have taken over the data of one that the standby VM still has. */
   default boolean replacesDisk() {
     return false;

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.SiteVms;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
 import io.siterecovery.model.ApiGroups;
@@ -31,7 +32,14 @@ record VmSync(ObjectSync sync, StandbyCheck standby) {
           "volumes");
 
   Step step() {
-    return sync.createOrCompare(this::create, this::compare);
+    return standby
+        .swappedDisks()
+        .map(disks -> defer("is not synced, because " + disks))
+        .orElseGet(() -> sync.createOrCompare(this::create, this::compare));
+  }
+
+  private Step defer(String why) {
+    return new Step.Defer(new SyncProblem.Missing(sync.id(), why, false));
   }
 
   private Step create() {
@@ -96,6 +104,10 @@ record VmSync(ObjectSync sync, StandbyCheck standby) {
     if (START_FIELDS.stream().anyMatch(patch.at("/spec/template/spec")::has)
         && !standby.describes(sync.source())) {
       return new Step.Superseded();
+    }
+    // The fence denies other changes to a VM that is set to run, as after its site has returned.
+    if (patch.has("spec") && !SiteVms.isHalted(found) && standby.isFenced()) {
+      return defer("is synced once it has stopped on " + sync.direction().to());
     }
     // The previous definition is worse than none if it starts the VM on outdated data.
     Optional<SyncProblem> holdup =

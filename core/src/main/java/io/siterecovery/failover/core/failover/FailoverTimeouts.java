@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.failover;
 
+import io.siterecovery.model.ApiGroups;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +35,9 @@ public record FailoverTimeouts(
           "VM_START_TIMEOUT",
           "TAINT_REMOVAL_WINDOW",
           "OPERATOR_TIMEOUT");
+
+  /** The annotation with the seconds by which a run extends the hold of one of its Failovers. */
+  public static final String HOLD_EXTENSION = ApiGroups.PREFIX + "hold-extension";
 
   static Instant earlier(Instant a, Instant b) {
     return a.isBefore(b) ? a : b;

@@ -37,4 +37,15 @@ public final class OutageMessages {
   }
 
   private OutageMessages() {}
+
+  /** See {@link io.siterecovery.common.ParameterCache}. */
+  public static String fenceIgnored(ClusterId site) {
+    return "the API server of %s ignores changes to the fence (kubernetes issue 130887), so a VM that is started at the wrong site is stopped only afterwards. Restart each kube-apiserver of %1$s"
+        .formatted(site);
+  }
+
+  public static String podsNotExempt(ClusterId site) {
+    return "the control plane cannot annotate the pods of VMs on %s, so the HA controller can restart a VM there after it has failed over. Apply deploy/rbac-workload.yaml on %1$s"
+        .formatted(site);
+  }
 }

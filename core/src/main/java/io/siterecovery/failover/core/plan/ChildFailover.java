@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.plan;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.failover.FailoverStep;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.model.ApiGroups;
@@ -10,14 +11,18 @@ import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunStatus.Force;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
 import io.siterecovery.model.ResourceJson;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** What a run reads from one of its Failovers. */
 public record ChildFailover(CustomResourceFact fact) {
@@ -46,8 +51,30 @@ public record ChildFailover(CustomResourceFact fact) {
             .partial(Boolean.TRUE.equals(run.spec().partial()) ? "Allow" : null)
             .hold(hold ? true : null)
             .build();
-    return new RunEffect.CreateFailover(
-        Objects.requireNonNull(step.child()), spec, run.childAnnotations(draft.decisions));
+    Map<String, String> annotations = new TreeMap<>(run.childAnnotations(draft.decisions));
+    if (hold) {
+      annotations.put(
+          FailoverTimeouts.HOLD_EXTENSION, Long.toString(longestRun(run.plan()).toSeconds()));
+    }
+    return new RunEffect.CreateFailover(Objects.requireNonNull(step.child()), spec, annotations);
+  }
+
+  /**
+   * How long a plan may take without any fault: every attempt of every hook, the expected wait for
+   * each approval, and the start of each stage. A hold that ended sooner would send the later
+   * stages back to the source after the earlier ones have moved.
+   */
+  static Duration longestRun(RecoveryPlanSpec plan) {
+    return plan.steps()
+        .map(
+            step ->
+                step.approval() != null
+                    ? Duration.ofSeconds(
+                        Objects.requireNonNullElse(step.approval().expectedSeconds(), 0))
+                    : Hook.deadline(step)
+                        .multipliedBy(1L + Objects.requireNonNullElse(step.retries(), 0)))
+        .reduce(
+            FailoverTimeouts.DEFAULT.start().multipliedBy(plan.stages().size()), Duration::plus);
   }
 
   String uid() {

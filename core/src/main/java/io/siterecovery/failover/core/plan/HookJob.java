@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.HaController;
 import io.siterecovery.failover.core.plan.RunEffect.StartHook;
 import io.siterecovery.failover.core.testfailover.ProbeJob;
 import io.siterecovery.model.ApiGroups;
@@ -139,6 +140,7 @@ public final class HookJob {
     spec.withObject("/template/metadata/labels").put(ApiGroups.HOOK_LABEL, Hook.type(hook));
     spec.put("ttlSecondsAfterFinished", KEPT.toSeconds());
     ObjectNode pod = spec.withObject("/template/spec").put("restartPolicy", "Never");
+    HaController.tolerate(pod);
     Stream.of("initContainers", "containers")
         .flatMap(list -> pod.path(list).valueStream())
         .forEach(this::addContext);

@@ -127,7 +127,7 @@ public final class Eligibility {
         .forEach(
             entry ->
                 faults.add(
-                    "PVC %s for %s: holds the VM's TPM or EFI state, which the DRBD Operator cannot replicate; disable persistent TPM and EFI"
+                    "PVC %s for %s: holds the VM's TPM, EFI or changed block tracking state, which the DRBD Operator cannot replicate; disable persistent TPM and EFI, and changed block tracking"
                         .formatted(entry.getKey(), vm)));
     if (volumes.isEmpty() && faults.isEmpty()) {
       faults.add(vm + " has no disks to protect");

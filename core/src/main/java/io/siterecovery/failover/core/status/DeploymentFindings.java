@@ -40,15 +40,22 @@ public final class DeploymentFindings {
    */
   private static final Map<FindingType, String> SUMMARIES =
       Map.of(
-          FindingType.NO_SECOND_REPLICA, "No up-to-date replica at the other site for %s: %s",
+          FindingType.NO_SECOND_REPLICA,
+          "No up-to-date replica at the other site for %s: %s",
           FindingType.REPLICAS_REBUILT,
-              "%s cannot fail over to the new cluster until it has a replica of each disk: %s",
+          "%s cannot fail over to the new cluster until it has a replica of each disk: %s",
           FindingType.FROZEN,
-              "Frozen, because VMs were started without the control plane, or the quorum cluster was restored (%s): %s",
-          FindingType.FAILBACK_PENDING, "Failback pending for %s: %s",
+          "Frozen, because VMs were started without the control plane, or the quorum cluster was restored (%s): %s",
+          FindingType.FAILBACK_PENDING,
+          "Failback pending for %s: %s",
+          FindingType.UNSAFE_STORAGE_CLASS,
+          "The storage classes of %s let LINSTOR lose data: %s",
+          FindingType.REPLICATION_MISMATCH,
+          "DRBD does not replicate %s as was asked for: %s",
           FindingType.CONFIRMATION_NEEDED,
-              "After a site loss, %s can be recovered only once you confirm that the site is off: %s",
-          FindingType.NEVER_TESTED, "No test failover has run yet for %s: %s");
+          "After a site loss, %s can be recovered only once you confirm that the site is off: %s",
+          FindingType.NEVER_TESTED,
+          "No test failover has run yet for %s: %s");
 
   /** What still matters about a group whose VMs wait to be recovered from a lost site. */
   private static final Set<FindingType> OF_STRANDED =
@@ -63,7 +70,7 @@ public final class DeploymentFindings {
   public static List<Finding> of(DeploymentState state) {
     DeploymentFindings findings = new DeploymentFindings(state);
     return FindingLists.ordered(
-        findings.outage().map(List::of).orElseGet(findings::all),
+        findings.outage().map(findings::withFrozenGroups).orElseGet(findings::all),
         state.zone().findings(),
         state.now());
   }
@@ -85,12 +92,21 @@ public final class DeploymentFindings {
         .map(ZoneConditions::kafkaFinding);
   }
 
+  /** {@link DirectRelease} needs to know during an outage that groups were frozen before it. */
+  private List<Finding> withFrozenGroups(Finding outage) {
+    return Stream.concat(
+            Stream.of(outage),
+            items(state.zone().findings()).filter(one -> FindingType.of(one) == FindingType.FROZEN))
+        .toList();
+  }
+
   private List<Finding> all() {
     List<Finding> found = new ArrayList<>(new SiteFindings(state).all());
     found.addAll(new OperationFindings(state).all());
     state.groups().forEach(group -> found.addAll(ofGroup(group)));
     state.plans().forEach((name, plan) -> ofPlan(name, plan).ifPresent(found::add));
     found.addAll(ofDeployment());
+    found.addAll(LastCopy.findings(state.lastCopies()));
     return found.stream()
         .collect(Collectors.groupingBy(Finding::reason, LinkedHashMap::new, Collectors.toList()))
         .values()
@@ -234,7 +250,7 @@ public final class DeploymentFindings {
                   null,
                   summary.formatted(count(groups.size(), "group"), names(groups, Subject::id)))
               .withSubjects(groups)
-              .withDetails(same.stream().flatMap(one -> one.details().stream()).toList())
+              .withDetails(same.stream().flatMap(one -> one.details().stream()).distinct().toList())
               .withAction(commonAction(type, same)));
     }
     if (same.size() <= UserText.MAX_NAMED) {

@@ -37,6 +37,7 @@ public record DeploymentState(
     List<OpenRun> runs,
     Map<String, RecoveryPlanStatus> plans,
     List<Subject> unprotected,
+    List<LastCopy> lastCopies,
     Optional<String> cordoned,
     Instant now) {
 

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.status;
 
+import io.siterecovery.common.DirectRelease;
 import io.siterecovery.model.Finding;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ enum FindingType {
   NO_DRBD("NoDrbd", Finding.CRITICAL),
   UNKNOWN("Unknown", Finding.CRITICAL),
   NOT_ANSWERING("NotAnswering", Finding.CRITICAL, Trait.SYMPTOM),
-  FROZEN("Frozen", Finding.CRITICAL, Trait.BLOCKS),
+  FROZEN(DirectRelease.FROZEN, Finding.CRITICAL, Trait.BLOCKS),
   VALIDATION_FAILED("ValidationFailed", Finding.CRITICAL, Trait.BLOCKS),
   UNCLAIMED("Unclaimed", Finding.CRITICAL, Trait.BLOCKS),
   NOT_RECOVERABLE("NotRecoverable", Finding.CRITICAL, Trait.BLOCKS),
@@ -47,6 +48,7 @@ enum FindingType {
   STATE_UNKNOWN("StateUnknown", Finding.WARNING, Trait.SYMPTOM),
   NOT_REACHABLE("NotReachable", Finding.WARNING),
   RAN_AT_BOTH_SITES("RanAtBothSites", Finding.WARNING),
+  LAST_COPY("LastCopy", Finding.WARNING),
   REPLICAS_REBUILT("ReplicasRebuilt", Finding.WARNING, Trait.BLOCKS),
 
   /** Its findings take the reason of the condition that says why. */
@@ -55,6 +57,8 @@ enum FindingType {
   POWER_CONTESTED("PowerContested", Finding.WARNING),
   MIGRATED_AWAY("MigratedAway", Finding.WARNING),
   DRIFTED("Drifted", Finding.WARNING, Trait.SYMPTOM),
+  UNSAFE_STORAGE_CLASS("UnsafeStorageClass", Finding.WARNING, Trait.SYMPTOM),
+  REPLICATION_MISMATCH("ReplicationMismatch", Finding.WARNING, Trait.SYMPTOM),
   NOT_TESTED("NotTested", Finding.WARNING),
   PLAN_INVALID("PlanInvalid", Finding.WARNING),
   OVER_OBJECTIVE("OverObjective", Finding.WARNING),

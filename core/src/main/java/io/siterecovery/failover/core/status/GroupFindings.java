@@ -47,6 +47,8 @@ public final class GroupFindings {
       Set<String> unreachable,
       List<String> rebuilding,
       List<ManualCommand> rebuildCommands,
+      Optional<String> replicationMismatch,
+      List<String> unsafeClasses,
       Instant now) {}
 
   private final ReportedGroup group;
@@ -311,6 +313,20 @@ public final class GroupFindings {
           ConditionType.SYNCED,
           FindingType.DRIFTED,
           "some of its resources differ at the standby site");
+    }
+    context
+        .replicationMismatch()
+        .ifPresent(
+            how ->
+                found.add(
+                    raise(
+                            FindingType.REPLICATION_MISMATCH,
+                            "DRBD does not replicate as was asked for")
+                        .withDetails(List.of(how))));
+    if (!context.unsafeClasses().isEmpty()) {
+      found.add(
+          raise(FindingType.UNSAFE_STORAGE_CLASS, "its storage class lets LINSTOR lose data")
+              .withDetails(context.unsafeClasses()));
     }
     if (Set.of("", "NeverTested").contains(ConditionType.TESTED.reasonIn(conditions))) {
       found.add(raise(FindingType.NEVER_TESTED, "no test failover has run yet"));

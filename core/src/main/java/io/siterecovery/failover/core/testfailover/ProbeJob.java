@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.HaController;
 import io.siterecovery.model.TestFailoverSpec.Probe;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,6 +73,7 @@ public final class ProbeJob {
     spec.withObject("/template/metadata/labels").put("sidecar.istio.io/inject", "false");
     spec.withObject("/template/metadata/annotations").put("linkerd.io/inject", "disabled");
     pod.put("restartPolicy", "Never");
+    HaController.tolerate(pod);
     pod.put("automountServiceAccountToken", false).put("enableServiceLinks", false);
     ArrayNode hosts = pod.putArray("hostAliases");
     addresses.forEach(

@@ -205,6 +205,38 @@ class DefinitionPolicyTest extends DefinitionScene {
                                 annotations.path(ApiGroups.COPIED_SPEC).asText())));
   }
 
+  @Test
+  void an_original_that_differs_only_in_its_power_state_and_our_marks_is_no_conflict()
+      throws Exception {
+    ObjectNode original = (ObjectNode) yaml(VM);
+    ObjectNode copy = copy(VM);
+    copy.withObject("/metadata/annotations")
+        .put(ApiGroups.COPIED_SPEC, DefinitionCopy.digest(ResourceKind.VIRTUAL_MACHINE, original));
+    copy.withObject("/spec/template/spec/domain/memory").put("guest", "8Gi");
+    original.withObject("/spec").put("runStrategy", "Halted");
+    original.withObject("/metadata/annotations").put(ApiGroups.RUN_STRATEGY, "Halted");
+    assertThat(returned(copy, original)).isInstanceOf(Step.Update.class);
+  }
+
+  @Test
+  void a_preference_that_an_upgrade_has_removed_is_not_recreated_for_a_vm_with_its_revision()
+      throws Exception {
+    JsonNode managed =
+        yaml(
+            "{metadata: {name: old, uid: u1, labels: {app.kubernetes.io/managed-by: virt-operator}}, spec: {}}");
+    var id = new DefinitionPair.ObjectRef(ResourceKind.CLUSTER_PREFERENCE, "", "old");
+    DefinitionPair any = pair(id.kind());
+    for (boolean hasRevision : List.of(true, false)) {
+      assertThat(
+              mending.step(
+                  new DefinitionPair(id, "web", hasRevision, any.here(), any.there()),
+                  Optional.of(managed),
+                  Optional.empty(),
+                  Optional.empty()))
+          .isInstanceOf(hasRevision ? Step.Nothing.class : Step.Create.class);
+    }
+  }
+
   /** {@link OverwriteTest} covers the record of the sync. */
   private static JsonNode withoutRecord(Step.Update update) {
     ObjectNode patch = update.patch().deepCopy();

@@ -74,6 +74,28 @@ class HeldBackEditsTest extends DefinitionScene {
     assertThat(edit(found, new NoMatchingNode(true, false))).isInstanceOf(Step.Update.class);
   }
 
+  @Test
+  void an_edit_that_the_fence_would_deny_waits_until_the_vm_has_stopped() throws Exception {
+    StandbyCheck fenced =
+        new StandbyCheck() {
+          @Override
+          public boolean isAvailable(ObjectRef id) {
+            return true;
+          }
+
+          @Override
+          public boolean isFenced() {
+            return true;
+          }
+        };
+    ObjectNode found = copy(VM.formatted("a"));
+    assertThat(edit(found, fenced)).isInstanceOf(Step.Update.class);
+    found.withObject("/spec").put("running", true);
+    assertThat(edit(found, fenced))
+        .isInstanceOfSatisfying(
+            Step.Defer.class, step -> assertThat(step.problem().prevents()).isFalse());
+  }
+
   private Step edit(JsonNode found, StandbyCheck standby) throws Exception {
     return mending.step(
         pair(ResourceKind.VIRTUAL_MACHINE),

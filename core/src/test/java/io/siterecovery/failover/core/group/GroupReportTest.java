@@ -103,6 +103,20 @@ class GroupReportTest extends GroupScene {
   }
 
   @Test
+  void a_class_with_which_linstor_can_lose_data_is_reported_with_its_fix() {
+    settled();
+    assertThat(statuses().getFirst().status().findings())
+        .filteredOn(finding -> finding.reason().equals("UnsafeStorageClass"))
+        .singleElement()
+        .satisfies(
+            finding ->
+                assertThat(String.join(" ", finding.details()))
+                    .contains(
+                        "set-property BalanceResourcesEnabled false",
+                        "set-property DrbdOptions/ForceInitialSync true"));
+  }
+
+  @Test
   void files_that_one_site_serves_by_nfs_cannot_be_protected() {
     settled();
     source.sharedFiles = true;
@@ -112,7 +126,7 @@ class GroupReportTest extends GroupScene {
     source.stateOf = "vm";
     assertThat(condition(statuses().getFirst(), "ValidationFailed").message())
         .as("KubeVirt has this state in file systems only")
-        .contains("TPM or EFI state", "accessModes: [ReadWriteOnce]")
+        .contains("TPM, EFI or changed block tracking state", "accessModes: [ReadWriteOnce]")
         .doesNotContain("Block");
   }
 

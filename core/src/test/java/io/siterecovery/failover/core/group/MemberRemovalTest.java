@@ -275,6 +275,16 @@ class MemberRemovalTest {
   }
 
   @Test
+  void the_last_copy_of_a_vm_is_unfenced_and_released_but_never_deleted() {
+    here =
+        new Member(
+            "vm", Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty());
+    assertThat(steps()).singleElement().isInstanceOf(Step.UnfenceLast.class);
+    fenced = false;
+    assertThat(steps()).containsExactly(new Step.Unclaim(TARGET, "vm", there.vm().orElseThrow()));
+  }
+
+  @Test
   void nothing_happens_during_a_failover_or_while_a_site_is_unreachable() {
     assertThat(steps()).isNotEmpty();
     targetKnown = false;

@@ -290,6 +290,8 @@ class HooksTest extends RunScene {
             .probe(new HookJob.Platform("image", "", false), "192.0.2.1")
             .path("spec");
     assertThat(spec.path("activeDeadlineSeconds").asInt()).isEqualTo(130);
+    assertThat(spec.at("/template/spec/tolerations").findValuesAsText("key"))
+        .containsExactlyInAnyOrder("drbd.linbit.com/lost-quorum", "drbd.linbit.com/force-io-error");
     assertThat(spec.at("/template/metadata"))
         .isEqualTo(
             json(

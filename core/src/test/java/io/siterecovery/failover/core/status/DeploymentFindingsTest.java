@@ -234,6 +234,7 @@ class DeploymentFindingsTest {
             runs,
             Map.of(),
             List.of(),
+            List.of(),
             Optional.empty(),
             now));
   }
@@ -249,7 +250,8 @@ class DeploymentFindingsTest {
     List<Finding> found =
         GroupFindings.of(
             new ReportedGroup(id, status, null),
-            new GroupFindings.Context(SITES, unreachable, List.of(), List.of(), now),
+            new GroupFindings.Context(
+                SITES, unreachable, List.of(), List.of(), Optional.empty(), List.of(), now),
             status.findings());
     json.set("findings", ResourceJson.mapper().valueToTree(found));
     return new ReportedGroup(id, status.withFindings(found), 300);

@@ -262,7 +262,8 @@ public final class FailoverRecords {
         limit("DRBD_WAIT_TIME", annotations, FailoverTimeouts.DEFAULT.data()),
         limit("VM_START_TIMEOUT", annotations, FailoverTimeouts.DEFAULT.start()),
         limit("TAINT_REMOVAL_WINDOW", annotations, FailoverTimeouts.DEFAULT.taints()),
-        limit("OPERATOR_TIMEOUT", annotations, FailoverTimeouts.DEFAULT.operator()));
+        limit("OPERATOR_TIMEOUT", annotations, FailoverTimeouts.DEFAULT.operator())
+            .plus(holdExtension(annotations)));
   }
 
   private Duration limit(String key, Map<String, String> annotations, Duration otherwise) {
@@ -273,6 +274,11 @@ public final class FailoverRecords {
                     .map(t -> t.get(key))
                     .map(Duration::ofSeconds))
         .orElse(otherwise);
+  }
+
+  private static Duration holdExtension(Map<String, String> annotations) {
+    String text = annotations.getOrDefault(FailoverTimeouts.HOLD_EXTENSION, "");
+    return Duration.ofSeconds(text.matches("\\d{1,10}") ? Long.parseLong(text) : 0);
   }
 
   private static Optional<Duration> seconds(@Nullable String text) {

@@ -188,9 +188,17 @@ final class ChangeDetector {
   private static Change guest(
       FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
     Change running = new Change.Running(key.namespace(), Set.of(key.name()));
-    return addresses(before).equals(addresses(after)) && firmware(before).equals(firmware(after))
+    return addresses(before).equals(addresses(after))
+            && firmware(before).equals(firmware(after))
+            && !swapsDisks(before, after)
         ? running
         : new Change.Machines(key.namespace(), Set.of(key.name()));
+  }
+
+  private static boolean swapsDisks(@Nullable ClusterFact before, @Nullable ClusterFact after) {
+    return before instanceof VirtualMachineInstanceFact was
+        && after instanceof VirtualMachineInstanceFact is
+        && !Objects.equals(was.claims(), is.claims());
   }
 
   private static Map<String, String> addresses(@Nullable ClusterFact guest) {

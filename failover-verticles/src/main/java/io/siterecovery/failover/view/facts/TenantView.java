@@ -11,6 +11,7 @@ import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.group.model.FailoverDurations;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.status.Outage;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ public final class TenantView {
   private final ConnectionOutages cuts = new ConnectionOutages();
   private final Heartbeats heartbeats = new Heartbeats();
   private final Map<CollectionKey, Set<String>> heldVms = new HashMap<>();
+  private final Map<ClusterId, Set<String>> siteWarnings = new HashMap<>();
   private final Consumer<Change> changed;
   private final NetworkFacts network;
   private final ViewLag lag;
@@ -224,6 +227,17 @@ public final class TenantView {
       version++;
       changed.accept(new Change.Running(namespace, Set.copyOf(vms)));
     }
+  }
+
+  /** What capabilities have found wrong with a site's setup. */
+  public Set<String> siteWarnings(ClusterId site) {
+    return siteWarnings.getOrDefault(site, Set.of());
+  }
+
+  /** Raises or clears a warning, and returns whether that is a change. */
+  public boolean siteWarning(ClusterId site, String warning, boolean applies) {
+    Set<String> all = siteWarnings.computeIfAbsent(site, _ -> new TreeSet<>());
+    return applies ? all.add(warning) : all.remove(warning);
   }
 
   private static CollectionKey vmsOf(String cluster, String namespace) {

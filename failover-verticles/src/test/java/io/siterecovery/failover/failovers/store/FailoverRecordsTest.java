@@ -15,6 +15,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
@@ -96,6 +97,15 @@ class FailoverRecordsTest {
       assertThat(stored.fact().meta().annotations().keySet())
           .allMatch(key -> key.startsWith(ApiGroups.PREFIX));
     }
+  }
+
+  @Test
+  void a_run_extends_the_time_for_which_its_failover_may_be_held() {
+    Stored stored =
+        records.read(
+            OPERATION.name(),
+            made(OPERATION, NOW, Map.of(FailoverTimeouts.HOLD_EXTENSION, "86400")));
+    assertThat(stored.limits().operator()).isEqualTo(Duration.ofHours(25));
   }
 
   @Test

@@ -60,7 +60,7 @@ public final class KubeconfigReader {
     }
     String text = SavedText.decode(document);
     if (BASE64.matcher(text).matches()) {
-      text = SavedText.decode(Base64.getMimeDecoder().decode(text));
+      text = fromBase64(text);
     }
     // YAML does not accept tabs as indentation, and no value of a kubeconfig has one.
     Section root = kubeconfig(StrictYaml.read(text.replace("\t", "  ")));
@@ -70,6 +70,15 @@ public final class KubeconfigReader {
     URI server = server(cluster);
     refuseUnverified(cluster);
     return new Kubeconfig(server, authority(cluster), credential(user), verifiedName(cluster));
+  }
+
+  private static String fromBase64(String text) throws Kubeconfig.Refused {
+    try {
+      return SavedText.decode(Base64.getMimeDecoder().decode(text));
+    } catch (IllegalArgumentException _) {
+      throw new Kubeconfig.Refused(
+          "this is neither a kubeconfig nor complete Base64 of one, so it may have been cut off; export it again: kubectl config view --raw --flatten --minify > new.kubeconfig");
+    }
   }
 
   private static Section kubeconfig(List<Node> documents) throws Kubeconfig.Refused {

@@ -128,6 +128,21 @@ class KubeconfigReaderTest extends KubeconfigFixture {
   }
 
   @Test
+  void cut_base64_and_plain_words_are_refused_with_advice() {
+    String cut = Base64.getEncoder().encodeToString(good.getBytes(UTF_8)).substring(0, 101);
+    for (String text :
+        List.of(
+            cut,
+            "please paste the kubeconfig of the primary cluster in this field now a",
+            cut.substring(0, 100) + "=")) {
+      assertThatThrownBy(() -> read(text))
+          .as(text)
+          .isInstanceOf(Kubeconfig.Refused.class)
+          .hasMessageContaining("kubectl config view");
+    }
+  }
+
+  @Test
   void wrapped_base64_is_taken() throws Exception {
     String wrapped =
         Base64.getMimeEncoder(60, new byte[] {'\n'})

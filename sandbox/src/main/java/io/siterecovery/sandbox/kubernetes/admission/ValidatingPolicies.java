@@ -14,6 +14,8 @@ import io.siterecovery.sandbox.kubernetes.store.ObjectTable;
 import io.siterecovery.sandbox.kubernetes.store.Stored;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ public final class ValidatingPolicies {
   private final Supplier<ApiCatalog> catalog;
 
   private volatile @Nullable Parsed lastParam;
+  private final ConfigMapCache configMaps;
 
   private record Rule(Policy policy, Binding binding) {}
 
@@ -50,6 +53,9 @@ public final class ValidatingPolicies {
             (policy, binding) -> new Rule(Policy.parse(policy, new ArrayList<>()), binding));
     this.namespaces = namespaces;
     this.catalog = catalog;
+    this.configMaps =
+        new ConfigMapCache(
+            () -> store.list(table(catalog.get().findKind("v1", "ConfigMap")), "").objects());
   }
 
   /** Faults of a policy that is about to be stored. */
@@ -62,6 +68,7 @@ public final class ValidatingPolicies {
   /** Refuses the write with an {@link ApiError}, or lets it pass with these warnings. */
   public List<String> validate(Attributes write) {
     List<Rule> rules = bound.current();
+    configMaps.used(rules.stream().anyMatch(ValidatingPolicies::readsConfigMaps));
     // Policies do not apply to admission policies, so that a wrong one can be repaired.
     if (rules.isEmpty() || write.resource().group().equals(GROUP)) {
       return List.of();
@@ -75,6 +82,19 @@ public final class ValidatingPolicies {
       }
     }
     return warnings;
+  }
+
+  /** A restart of the API server starts its caches again. */
+  public void restart() {
+    configMaps.restart();
+  }
+
+  private static boolean readsConfigMaps(Rule rule) {
+    return rule.policy().hasParams() && rule.policy().paramKind().equals("ConfigMap");
+  }
+
+  private ObjectTable table(@Nullable ApiResource kind) {
+    return store.table(Objects.requireNonNull(kind).table(), kind.selectableFields());
   }
 
   private void apply(Rule rule, Attributes write, JsonNode namespaceObject, List<String> warnings) {
@@ -144,9 +164,20 @@ public final class ValidatingPolicies {
     JsonNode ref = rule.binding().paramRef();
     String explicit = Json.text(ref, "namespace");
     String namespace = kind.scope(explicit.isEmpty() ? write.namespace() : explicit);
-    ObjectTable table = store.table(kind.table(), kind.selectableFields());
+    ObjectTable table = table(kind);
+    Optional<List<ObjectNode>> stopped =
+        configMaps.contentIfStopped().filter(_ -> readsConfigMaps(rule));
     List<ObjectNode> found = new ArrayList<>();
-    if (ref.has("name")) {
+    if (stopped.isPresent()) {
+      stopped.get().stream()
+          .filter(param -> Json.text(param.path("metadata"), "namespace").equals(namespace))
+          .filter(
+              param ->
+                  ref.has("name")
+                      ? Json.text(param.path("metadata"), "name").equals(Json.text(ref, "name"))
+                      : Selector.selects(ref.path("selector"), param))
+          .forEach(found::add);
+    } else if (ref.has("name")) {
       Stored param = store.get(table, namespace, Json.text(ref, "name"));
       if (param != null) {
         found.add(tree(param));

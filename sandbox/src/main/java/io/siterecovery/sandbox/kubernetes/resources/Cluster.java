@@ -143,6 +143,11 @@ public final class Cluster {
     return mutations;
   }
 
+  /** The API server has stopped. Its objects stay, but not its caches. */
+  public void dropCaches() {
+    policies.restart();
+  }
+
   ValidatingPolicies policies() {
     return policies;
   }

@@ -33,6 +33,10 @@ import java.util.TreeSet;
  * copies, because that site has its latest data. A VM that is not a copy is kept and stays fenced,
  * since it could otherwise start while its namesake runs at the active site. If the standby site
  * was down during the VM's failover, the VM is fenced and halted there first.
+ *
+ * <p>A copy whose original is gone is the last one, and is never deleted. Nothing shows whether the
+ * original was retired or lost, for example with its namespace. The copy stays halted, and is
+ * released like a VM that a user has created there.
  */
 public final class MemberRemoval {
 
@@ -41,6 +45,12 @@ public final class MemberRemoval {
    * objects they manage, which must have no effect.
    */
   public static final Duration DELETION_GRACE_PERIOD = Duration.ofSeconds(60);
+
+  /**
+   * Delay between the removal of a VM from its group and the deletion of its copies. A GitOps tool
+   * applies the edited group first, and prunes the VM moments later.
+   */
+  public static final Duration REMOVAL_GRACE_PERIOD = Duration.ofSeconds(10);
 
   /**
    * The remaining objects of a removed VM.
@@ -157,13 +167,11 @@ public final class MemberRemoval {
   public record Decision(List<Step> steps, Optional<Instant> requeueAt) {
 
     /**
-     * The decision for a group with a selector, which may be about to add a removed VM again.
-     * During the grace period, VMs are only fenced and halted.
+     * During a grace period, VMs are only fenced and halted.
      *
-     * @param since when the last VM was removed
+     * @param end when the grace period of the last removed VM ends
      */
-    public Decision afterGracePeriod(Instant since, Instant now) {
-      Instant end = since.plus(DELETION_GRACE_PERIOD);
+    public Decision afterGracePeriod(Instant end, Instant now) {
       return now.isBefore(end)
           ? new Decision(
               steps.stream().filter(Step.Hold.class::isInstance).toList(), Optional.of(end))
@@ -205,8 +213,9 @@ public final class MemberRemoval {
             && observed.removedVms().isEmpty()
             && group.sites().stream().allMatch(s -> s.copy().isEmpty());
     if (over && !(ownership.ownership().owner() instanceof Owner.Moving)) {
-      boolean usedOnce = group.group().name().startsWith(ApiGroups.VERIFY_PREFIX);
-      end(ownership, observed.deploymentRemoved() || usedOnce).ifPresent(steps::add);
+
+      end(ownership, observed.deploymentRemoved() || isDisposable(group.group()))
+          .ifPresent(steps::add);
     }
     return new Decision(List.copyOf(steps), Optional.empty());
   }
@@ -233,11 +242,12 @@ public final class MemberRemoval {
       if (observed.removedNotRecovered().contains(leaver.name())) {
         releaseNotRecovered(leaver, there, activeSite, here, other).ifPresent(steps::add);
       } else if (there.filter(vm -> isCopy(observed.group().group(), leaver, vm)).isPresent()
-          && !staysAt(other, leaver)) {
+          && !staysAt(other, leaver)
+          && !isLastCopy(observed.group().group(), leaver)) {
         remove(leaver, there.get(), observed.group().group(), other.cluster(), steps);
       } else if (here.isPresent()) {
         steps.add(new Step.Unclaim(activeSite, leaver.name(), here.get(), leaver.retained()));
-      } else if (there.isPresent()) {
+      } else if (there.isPresent() && !isOriginalEnding(leaver)) {
         steps.add(release(leaver, there.get(), other, activeSite));
       }
     }
@@ -359,6 +369,25 @@ public final class MemberRemoval {
     return standby.fencedBy(leaver.name()).isEmpty()
         && !leaver.atStandby().halted()
         && leaver.atActive().halted();
+  }
+
+  /** Once the original is gone, the VM at the standby site can be unfenced. */
+  private static boolean isOriginalEnding(RemovedVm leaver) {
+    return leaver
+        .atActive()
+        .vm()
+        .map(vm -> vm.meta().deleting())
+        .orElse(leaver.atActive().power() != Power.DOWN);
+  }
+
+  private static boolean isLastCopy(GroupId group, RemovedVm leaver) {
+    return leaver.atActive().vm().filter(vm -> !vm.meta().deleting()).isEmpty()
+        && !isDisposable(group);
+  }
+
+  /** Whether {@code pgctl deployment verify} has created the group and its VM for one use. */
+  public static boolean isDisposable(GroupId group) {
+    return group.name().startsWith(ApiGroups.VERIFY_PREFIX);
   }
 
   private static Optional<VirtualMachineFact> ours(Member member, Observed observed) {

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An annotation on the copy holds the digest of the last synced spec, and shows which object has
  * changed since. An edit of the copy takes effect immediately, and is written to the original once
  * its site is reachable. If both changed, neither is overwritten. {@code desiredState} is per site
- * and is not compared.
+ * and is not compared. An original that was {@linkplain SpecRevision restored} to an older state
+ * follows its copy.
  *
  * <p>An original in {@code dr-<d>} has two copies, and always applies. An edit of one copy is
  * written to the original, and reaches the other copy from there.
@@ -111,6 +112,10 @@ public record SpecReconciliation(
     return new Copy(object.meta(), object.spec().withVirtualMachines(qualified), object.status());
   }
 
+  boolean agrees() {
+    return change() == Change.NONE;
+  }
+
   private Change change() {
     if (isSame(original.spec(), copy.spec())) {
       return Change.NONE;
@@ -118,7 +123,7 @@ public record SpecReconciliation(
     if (isToBeReplaced(copy)) {
       return Change.ORIGINAL;
     }
-    if (isToBeReplaced(original)) {
+    if (isToBeReplaced(original) || SpecRevision.isRestored(original, copy)) {
       return Change.COPY;
     }
     String copyDigest = digest(copy.spec());
@@ -136,7 +141,9 @@ public record SpecReconciliation(
     }
     String copyDigest = digest(copy.spec());
     String copied = annotation(copy, ApiGroups.COPIED_SPEC);
-    return (copied != null && !copied.equals(copyDigest)) || isReverted(copyDigest);
+    return (copied != null && !copied.equals(copyDigest))
+        || isReverted(copyDigest)
+        || SpecRevision.isRestored(original, copy);
   }
 
   /**

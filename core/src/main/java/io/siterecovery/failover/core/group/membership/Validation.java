@@ -238,7 +238,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     }
     // Up to version 1.3 KubeVirt finds the state by this name, and always asks for such a PVC.
     boolean foundByName = claim.equals("persistent-state-for-" + pvc.stateOf());
-    return "It holds the VM's TPM or EFI state. Stop the VM, "
+    return "It holds the VM's TPM, EFI or changed block tracking state. Stop the VM, "
         + (foundByName
             ? "back up the PVC's files, recreate the PVC under the same name"
                 + " with accessModes: [ReadWriteOnce], and restore the files"
@@ -280,7 +280,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
 
   private static String remedy(Disk disk) {
     return disk.pvc().map(PersistentVolumeClaimFact::stateOf).isPresent()
-        ? "holds the VM's TPM or EFI state; set vmStateStorageClass in the KubeVirt"
+        ? "holds the VM's TPM, EFI or changed block tracking state; set vmStateStorageClass in the KubeVirt"
             + " configuration to a replicated storage class and let KubeVirt recreate the PVC"
         : "copy the disk to a replicated storage class, or add a replica at the other site";
   }

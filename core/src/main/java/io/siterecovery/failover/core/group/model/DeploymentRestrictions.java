@@ -12,19 +12,26 @@ import java.util.stream.Stream;
  * @param refusesProtection why a group without an active site is not protected
  * @param excess VMs that were added to a protected group beyond the limit
  * @param pending running VMs that were added to it, and that it would stop
+ * @param protocol the DRBD protocol that the deployment expects
  */
 public record DeploymentRestrictions(
     Optional<String> refusesFailovers,
     Optional<String> refusesProtection,
     ExcessMembers excess,
-    PendingMembers pending) {
+    PendingMembers pending,
+    Optional<String> protocol) {
 
   public static final DeploymentRestrictions NONE =
       new DeploymentRestrictions(Optional.empty(), Optional.empty());
 
   public DeploymentRestrictions(
       Optional<String> refusesFailovers, Optional<String> refusesProtection) {
-    this(refusesFailovers, refusesProtection, ExcessMembers.NONE, PendingMembers.NONE);
+    this(
+        refusesFailovers,
+        refusesProtection,
+        ExcessMembers.NONE,
+        PendingMembers.NONE,
+        Optional.empty());
   }
 
   /** Why VMs added to a protected group are not protected. */
@@ -37,6 +44,12 @@ public record DeploymentRestrictions(
   public DeploymentRestrictions with(ExcessMembers surplus, PendingMembers elsewhere) {
     return surplus.vms().isEmpty() && elsewhere.vms().isEmpty()
         ? this
-        : new DeploymentRestrictions(refusesFailovers, refusesProtection, surplus, elsewhere);
+        : new DeploymentRestrictions(
+            refusesFailovers, refusesProtection, surplus, elsewhere, protocol);
+  }
+
+  public DeploymentRestrictions expecting(Optional<String> expected) {
+    return new DeploymentRestrictions(
+        refusesFailovers, refusesProtection, excess, pending, expected);
   }
 }

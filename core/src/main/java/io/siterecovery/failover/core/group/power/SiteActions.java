@@ -108,7 +108,10 @@ final class SiteActions {
       if (idle.includes(site, member)) {
         idle.toRecordHere(site, member)
             .ifPresent(power -> effects.add(patch(site, member, claim, power)));
-      } else if (PowerSwitch.isOff(member) && !vm.meta().deleting() && !waiting.has(member)) {
+      } else if (PowerSwitch.isOff(member)
+          && !vm.meta().deleting()
+          && vm.lockedBy() == null
+          && !waiting.has(member)) {
         effects.add(
             new PatchVm(
                 site.cluster(),

@@ -34,8 +34,6 @@ import io.siterecovery.failover.core.status.GroupFindings;
 import io.siterecovery.failover.core.status.ReportedGroup;
 import io.siterecovery.failover.core.status.RiskRecord;
 import io.siterecovery.model.Condition;
-import io.siterecovery.model.ManualCommand;
-import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
@@ -155,6 +153,7 @@ public final class GroupReport {
     target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
     if (!emergency) {
       missing.addAll(startResources.omittedDisks());
+      target.map(startResources::unsettledVms).ifPresent(missing::addAll);
       target.map(this::uncheckedEdits).ifPresent(missing::addAll);
       target
           .map(syncState().found()::preventing)
@@ -318,7 +317,8 @@ public final class GroupReport {
             .observedGeneration(copy.meta().generation())
             .state(validation.faults().isEmpty() ? "Active" : "Failed")
             .vmCount(validation.validMembers())
-            .replication(replicationType(copy.spec()))
+            .replication(
+                new StorageSetup(observed).replication().orElse(copy.status().replication()))
             .currentState(memberStatuses.currentState(site))
             .replicationHealth(healthValue(health()))
             .syncState(dataState(risk))
@@ -367,10 +367,9 @@ public final class GroupReport {
             .map(site -> site.cluster().name())
             .collect(Collectors.toSet()),
         rebuild.map(ReplicaRebuild.Report::disks).orElse(List.of()),
-        rebuild.stream()
-            .flatMap(report -> report.commands().stream())
-            .map(command -> new ManualCommand(null, command))
-            .toList(),
+        rebuild.stream().flatMap(report -> report.commands().stream()).toList(),
+        new StorageSetup(observed).mismatch(),
+        new StorageSetup(observed).unsafeClasses(),
         observed.now());
   }
 
@@ -435,12 +434,6 @@ public final class GroupReport {
   public boolean isSplitBrainSuspected() {
     return !EmergencyAftermath.runningElsewhere(observed).isEmpty()
         || !new DoubleRuns(observed).now().isEmpty();
-  }
-
-  private static String replicationType(ProtectionGroupSpec spec) {
-    return spec.replicationPolicy() != null && spec.replicationPolicy().type() != null
-        ? spec.replicationPolicy().type()
-        : "synchronous";
   }
 
   private static String healthValue(Health health) {

@@ -14,6 +14,8 @@ import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.Host;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ManualCommand;
+import io.siterecovery.model.ManualCommand.LinstorChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -79,7 +81,7 @@ public final class ReplicaRebuild {
   /**
    * @param disks the progress of each disk, or what prevents any
    */
-  record Report(Condition condition, List<String> disks, List<String> commands) {}
+  record Report(Condition condition, List<String> disks, List<ManualCommand> commands) {}
 
   public static Optional<Condition> condition(GroupObservation observed) {
     return of(observed).map(Report::condition);
@@ -118,7 +120,7 @@ public final class ReplicaRebuild {
       return report("AgentsMissing", List.of(message), List.of(message), List.of());
     }
     List<Progress> shown = open.stream().limit(MAX_DISKS).toList();
-    List<String> commands = commands(shown);
+    List<ManualCommand> commands = commands(shown);
     List<String> lines = new ArrayList<>();
     lines.add(
         summary
@@ -129,7 +131,7 @@ public final class ReplicaRebuild {
     List<String> disks =
         shown.stream().map(disk -> disk.volume().describe() + ": " + describe(disk)).toList();
     lines.addAll(disks);
-    lines.addAll(commands);
+    commands.forEach(command -> lines.add(command.command()));
     return report(open.getFirst().stage().reason, lines, disks, commands);
   }
 
@@ -174,7 +176,7 @@ public final class ReplicaRebuild {
         .orElse("the replica on %s is waiting to be synced".formatted(target.node()));
   }
 
-  private List<String> commands(List<Progress> open) {
+  private List<ManualCommand> commands(List<Progress> open) {
     List<Progress> ofLinstor =
         open.stream()
             .filter(p -> p.stage() != Stage.NO_SOURCE && isPlain(p.resource()))
@@ -185,7 +187,12 @@ public final class ReplicaRebuild {
                 .flatMap(p -> lostPeers(p.resource()))
                 .map(Peer::name)
                 .sorted()
-                .map("linstor node lost "::concat),
+                .map(
+                    node ->
+                        new ManualCommand(
+                            null,
+                            "linstor node lost " + node,
+                            new LinstorChange(LinstorChange.REMOVE_NODE, node, null, null))),
             ofLinstor.stream().filter(p -> p.stage() == Stage.MISSING).map(this::creation))
         .distinct()
         .toList();
@@ -207,15 +214,21 @@ public final class ReplicaRebuild {
                     || observed.replication().removed().contains(peer.name()));
   }
 
-  private String creation(Progress disk) {
-    String pool =
+  private ManualCommand creation(Progress disk) {
+    Optional<String> pool =
         disk(disk)
             .flatMap(Disk::storageClass)
             .flatMap(storage -> new ReplicaPlacement(storage.parameters()).pool())
-            .filter(ReplicaRebuild::isPlain)
-            .map(" --storage-pool "::concat)
-            .orElse("");
-    return "linstor resource create " + node(disk.volume().vm()) + " " + disk.resource() + pool;
+            .filter(ReplicaRebuild::isPlain);
+    String node = node(disk.volume().vm());
+    return new ManualCommand(
+        null,
+        "linstor resource create "
+            + node
+            + " "
+            + disk.resource()
+            + pool.map(" --storage-pool "::concat).orElse(""),
+        new LinstorChange(LinstorChange.ADD_REPLICA, node, disk.resource(), pool.orElse(null)));
   }
 
   /**
@@ -285,7 +298,7 @@ public final class ReplicaRebuild {
   }
 
   private static Optional<Report> report(
-      String reason, List<String> lines, List<String> disks, List<String> commands) {
+      String reason, List<String> lines, List<String> disks, List<ManualCommand> commands) {
     return Optional.of(
         new Report(
             GroupConditions.condition(CONDITION, "False", reason, String.join("\n", lines)),

@@ -1,12 +1,15 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.MissingPrerequisite;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
+import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.messages.Commands;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +35,29 @@ record StartResources(GroupObservation observed) {
         .toList();
   }
 
+  /**
+   * What only a planned failover waits for: the VMs that KubeVirt would not start at the target
+   * yet, and those whose stop would switch them to other disks.
+   */
+  List<MissingPrerequisite> unsettledVms(ClusterId target) {
+    List<MissingPrerequisite> found = new ArrayList<>();
+    for (Site site : observed.sites()) {
+      for (Member member : site.members()) {
+        Optional<String> why =
+            site.cluster().equals(target)
+                ? member
+                    .vm()
+                    .map(VirtualMachineFact::lockedBy)
+                    .map(by -> "wait for its " + by + " there")
+                : SwappedDisks.of(member).map(SwappedDisks::describe);
+        why.ifPresent(
+            text ->
+                found.add(lacking(member, "a usable VM %s (%s)".formatted(member.name(), text))));
+      }
+    }
+    return found;
+  }
+
   private MissingPrerequisite lacking(Member member, String what) {
     boolean nowhere =
         observed.sites().stream()
@@ -44,6 +70,9 @@ record StartResources(GroupObservation observed) {
     List<String> missing = new ArrayList<>();
     if (member.vm().isEmpty()) {
       missing.add("VM " + member.name());
+    } else if (member.vm().get().meta().deleting()) {
+      missing.add(
+          "a usable VM %s (it is being deleted; check its finalizers)".formatted(member.name()));
     }
     for (Disk disk : member.disks()) {
       if (disk.pvc().isEmpty()) {

@@ -1,0 +1,65 @@
+package io.siterecovery.pgctl.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.model.ManualCommand;
+import io.siterecovery.pgctl.cluster.LinstorClient.Pool;
+import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReplicaChangesTest {
+  private static final Function<String, Set<String>> SITE = _ -> Set.of("new-1", "new-2", "new-3");
+  private final List<Replica> replicas =
+      new ArrayList<>(
+          List.of(
+              new Replica("a", "old", true, true, 60), new Replica("b", "old", true, true, 60)));
+
+  @Test
+  void a_node_without_the_pool_or_without_room_is_replaced_by_another_of_its_site() {
+    assertThat(nodes(new Pool("new-1", "thin", 200), new Pool("new-2", "thin", 900)))
+        .containsExactly("new-1", "new-1");
+    assertThat(nodes(new Pool("new-1", "thin", 100), new Pool("new-2", "thin", 900)))
+        .containsExactly("new-1", "new-2");
+    assertThat(
+            nodes(
+                new Pool("new-1", "other", 900),
+                new Pool("new-2", "thin", 200),
+                new Pool("new-3", "thin", 190)))
+        .containsExactly("new-2", "new-2");
+    assertThat(nodes(new Pool("old", "thin", 900), new Pool("new-1", "thin", 70)))
+        .containsExactly("new-1", "nowhere");
+  }
+
+  @Test
+  void a_second_run_does_not_add_a_replica_beside_the_one_on_another_node() {
+    replicas.add(new Replica("a", "new-2", true, false, 0));
+    assertThat(changes().creations())
+        .extracting(ReplicaChanges.Creation::resource)
+        .containsExactly("b");
+  }
+
+  private List<String> nodes(Pool... pools) {
+    return changes().placed(List.of(pools), SITE).values().stream()
+        .map(one -> one.map(ReplicaChanges.Creation::node).orElse("nowhere"))
+        .toList();
+  }
+
+  private ReplicaChanges changes() {
+    return ReplicaChanges.of(
+        Stream.of("a", "b")
+            .map(
+                resource ->
+                    new ManualCommand(
+                        null,
+                        "linstor node lost old; " + resource,
+                        new ManualCommand.LinstorChange("AddReplica", "new-1", resource, "thin")))
+            .toList(),
+        replicas,
+        SITE);
+  }
+}
