@@ -8,8 +8,9 @@ import io.siterecovery.simulator.world.Quirk;
 import io.siterecovery.simulator.world.World;
 
 /**
- * A lost site returns before the control plane. Its API server still intends to run the VMs that
- * have moved, their disks may be attached twice, and its node agents are late or missing.
+ * A lost site returns before the control plane, or before Kafka. Its API server still intends to
+ * run the VMs that have moved, their disks may be attached twice, and its node agents are late or
+ * missing.
  */
 final class EarlyReturn {
 
@@ -21,8 +22,15 @@ final class EarlyReturn {
   private final ControlPlane control;
 
   private final long away;
+  private final boolean withoutKafka;
 
-  EarlyReturn(EventQueue events, RandomSource random, World world, ControlPlane control) {
+  EarlyReturn(
+      EventQueue events,
+      RandomSource random,
+      World world,
+      ControlPlane control,
+      boolean withoutKafka) {
+    this.withoutKafka = withoutKafka;
     this.events = events;
     this.world = world;
     this.control = control;
@@ -33,7 +41,13 @@ final class EarlyReturn {
   void begin() {
     control.processes().forEach(Process::kill);
     world.delayFacts();
-    events.after(away, control::start);
+    if (withoutKafka) {
+      world.broker().away(true);
+      control.start();
+      events.after(away, () -> world.broker().away(false));
+    } else {
+      events.after(away, control::start);
+    }
     world.add(Quirk.TWO_PRIMARIES);
     world.hosts().agents().breakDown();
     events.after(length(), world.hosts().agents()::repair);

@@ -243,7 +243,18 @@ final class FaultInjector implements WriteInterceptor {
       }
     }
     siteLost.accept(site);
-    later(20, world.layout().automatic() ? 180 : 60, () -> siteBack(site));
+    later(
+        20,
+        world.layout().automatic() ? 180 : 60,
+        () -> {
+          if (!dark && has(FaultKind.FREEZES)) {
+            // The replication link returns before the control plane reaches the site.
+            world.replicationCut(false);
+            later(5, 30, () -> siteBack(site));
+          } else {
+            siteBack(site);
+          }
+        });
   }
 
   private void isolateQuorumCluster() {
@@ -300,6 +311,9 @@ final class FaultInjector implements WriteInterceptor {
   private void brokerDown() {
     trace.log("broker", () -> "is down");
     world.broker().away(true);
+    if (has(FaultKind.NODES) && random.chance(0.5)) {
+      reboot();
+    }
     later(
         1,
         15,
@@ -345,6 +359,15 @@ final class FaultInjector implements WriteInterceptor {
     if (off.add(node)) {
       world.hosts().power(node, false);
       later(3, 40, () -> nodeOn(node));
+    }
+  }
+
+  /** Quick enough to end within most outages of the broker. */
+  private void reboot() {
+    String node = random.of(List.copyOf(world.agents().keySet()));
+    if (off.add(node)) {
+      world.hosts().power(node, false);
+      later(1, 4, () -> nodeOn(node));
     }
   }
 

@@ -29,17 +29,25 @@ final class RevealingFaults {
           entry("disk-by-name", EnumSet.of(FaultKind.DISKS)),
           entry("deletion-is-missed", EnumSet.of(FaultKind.CLAIMS)),
           entry("first-volume-is-believed", EnumSet.of(FaultKind.DISKS)),
+          entry("outage-release-holds-nothing", EnumSet.of(FaultKind.RETURNS, FaultKind.BROKER)),
           entry("open-after-30-s", EnumSet.of(FaultKind.RETURNS)));
 
-  private static final Map<String, String> OF_LAYOUTS =
+  private static final Map<String, String> NAMED =
       Map.of(
-          "tie-breaker-proves-data", "thirdsite,rescues,replication",
-          "diskless-is-stopped", "diskless,stubborn",
-          "frontends-are-unmapped", "operator");
+          "tie-breaker-proves-data",
+          "thirdsite,rescues,replication",
+          "diskless-is-stopped",
+          "diskless,stubborn",
+          "frontends-are-unmapped",
+          "operator",
+          "outage-releases-no-boot",
+          "broker,nodes",
+          "pods-are-not-exempt",
+          "thirdsite,sites,emergencies,freezes");
 
   static Set<FaultKind> of(String mutant) {
-    if (OF_LAYOUTS.containsKey(mutant)) {
-      return FaultKind.parse(OF_LAYOUTS.get(mutant));
+    if (NAMED.containsKey(mutant)) {
+      return FaultKind.parse(NAMED.get(mutant));
     }
     if (OF_RESCUES.containsKey(mutant)) {
       Set<FaultKind> faults = EnumSet.copyOf(OF_RESCUES.get(mutant));

@@ -10,6 +10,7 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.oracle.Oracle;
 import io.siterecovery.simulator.oracle.Violation;
+import io.siterecovery.simulator.world.Evictions;
 import io.siterecovery.simulator.world.Layout;
 import io.siterecovery.simulator.world.Quirk;
 import io.siterecovery.simulator.world.SchedulingPreferences;
@@ -168,7 +169,13 @@ public final class Schedule {
             : Optional.empty();
     earlyReturn =
         rescue.isPresent() && allowed.contains(FaultKind.RETURNS)
-            ? Optional.of(new EarlyReturn(events, new RandomSource(~seed), world, control))
+            ? Optional.of(
+                new EarlyReturn(
+                    events,
+                    new RandomSource(~seed),
+                    world,
+                    control,
+                    wanted.contains(FaultKind.BROKER)))
             : Optional.empty();
     shipped =
         ShippedLayouts.isAmong(wanted)
@@ -246,6 +253,9 @@ public final class Schedule {
 
   private void play() {
     faults.begin(control);
+    if (faults.has(FaultKind.FREEZES) && faults.has(FaultKind.SITES)) {
+      new Evictions(world, events, trace).start();
+    }
     if (faults.has(FaultKind.GIT)) {
       users.gitTool();
     }
@@ -285,6 +295,15 @@ public final class Schedule {
     earlyReturn.ifPresent(early -> until(events.micros() + early.length()));
     operators.repairUntilQuiet();
     long deadline = settle();
+    if (!failed()
+        && rescue.isEmpty()
+        && faults.has(FaultKind.BROKER)
+        && faults.has(FaultKind.NODES)) {
+      new RebootWithoutKafka(events, new RandomSource(~seed), trace, world, control, oracle)
+          .run(this::until);
+      operators.repairUntilQuiet();
+      deadline = settle();
+    }
     if (!failed() && shipped.filter(ShippedLayouts::failBack).isPresent()) {
       deadline = settle();
     }
@@ -309,6 +328,10 @@ public final class Schedule {
       }
       if (undisturbed) {
         idle();
+      }
+      if (rescue.isEmpty() && faults.has(FaultKind.PEOPLE)) {
+        new Accident(events, new RandomSource(~seed), trace, world).happen();
+        until(events.micros() + CLEANUP);
       }
     }
   }

@@ -22,6 +22,11 @@ public interface Bugs {
     return original;
   }
 
+  /** The connections with which boots are released while Kafka is down. */
+  default Ports outagePorts(Ports original) {
+    return original;
+  }
+
   default TenantExecutor turns(TenantExecutor original) {
     return original;
   }

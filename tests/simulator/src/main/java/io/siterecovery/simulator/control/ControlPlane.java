@@ -56,6 +56,7 @@ public final class ControlPlane {
     processes.add(process);
     trace.log(process.name(), () -> "starts with a clock offset of " + offset / 1000 + " ms");
     assign(process, nextAssignments());
+    new OutageProcess(process, around).start();
     return process;
   }
 

@@ -1,5 +1,7 @@
 package io.siterecovery.simulator.control;
 
+import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.Tenant;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.World;
@@ -23,6 +25,18 @@ public record ProcessEnvironment(
     DoubleSupplier topicFaultRate,
     Calls calls,
     Published published) {
+
+  KubernetesApi client(Process process, Tenant tenant, String cluster) {
+    return new ApiClient(
+        process,
+        cluster,
+        world.at(cluster),
+        Author.controlPlane(process.name(), tenant.name()),
+        network,
+        interference,
+        calls,
+        world);
+  }
 
   /** Counts calls. */
   public interface Calls {

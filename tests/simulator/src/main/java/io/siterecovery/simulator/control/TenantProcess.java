@@ -13,7 +13,6 @@ import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.simulator.engine.RandomSource;
-import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.World;
 import io.siterecovery.watchers.core.FrontendVolumes;
 import io.siterecovery.watchers.core.ResourceOwners;
@@ -88,15 +87,7 @@ final class TenantProcess {
   }
 
   private KubernetesApi client(String cluster) {
-    return new ApiClient(
-        process,
-        cluster,
-        around.world().at(cluster),
-        Author.controlPlane(process.name(), tenant.name()),
-        around.network(),
-        around.interference(),
-        around.calls(),
-        around.world());
+    return around.client(process, tenant, cluster);
   }
 
   void start() {

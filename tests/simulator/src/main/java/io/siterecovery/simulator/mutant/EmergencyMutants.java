@@ -2,6 +2,8 @@ package io.siterecovery.simulator.mutant;
 
 import static io.siterecovery.simulator.mutant.RecordCopy.with;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Options;
@@ -35,7 +37,10 @@ import io.siterecovery.failover.core.status.AutomaticResponse.Result;
 import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.SiteHealth;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.mutant.AlteredDecisions.Step;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -46,6 +51,22 @@ final class EmergencyMutants {
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.acting(
+            "pods-are-not-exempt",
+            "the HA controller may evict the pods of protected VMs",
+            ports ->
+                AlteredApi.atSites(
+                    ports,
+                    sound ->
+                        new AlteredApi(sound) {
+                          @Override
+                          public Future<GenericKubernetesResource> mergePatch(
+                              ResourceKind kind, String namespace, String name, ObjectNode patch) {
+                            return kind.equals(ResourceKind.POD)
+                                ? Promise.<GenericKubernetesResource>promise().future()
+                                : super.mergePatch(kind, namespace, name, patch);
+                          }
+                        })),
         mutant(
             "any-quorum-counts",
             "a replica's quorum state is trusted although quorum is not configured",

@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.guard.BootRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.StartGuard;
 import io.siterecovery.platform.KubernetesApi;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Bugs in the guard that holds protected VMs after a boot. */
 final class StartGuardMutants {
@@ -41,6 +43,14 @@ final class StartGuardMutants {
             "held-vms-not-stored",
             "a boot is released without storing the VMs that are still set to run",
             (annotations, deployment) -> annotations.putNull(StartGuard.heldKey(deployment))),
+        withoutKafka(
+            "outage-release-holds-nothing",
+            "while Kafka is down, a boot is released for VMs that have failed over",
+            StartGuard::heldKey),
+        withoutKafka(
+            "outage-releases-no-boot",
+            "while Kafka is down, no boot is released",
+            StartGuard::bootsKey),
         new Mutant(
             "guard-checks-one-node",
             "the policy checks only the boot of the node that the VM is bound to",
@@ -64,6 +74,27 @@ final class StartGuardMutants {
         name,
         what,
         ports -> AlteredApi.atSites(ports, api -> new Writes(api, ports.tenant().name(), alter)));
+  }
+
+  /** Leaves an annotation out of the guards that are written while Kafka is down. */
+  private static Mutant withoutKafka(String name, String what, UnaryOperator<String> key) {
+    return new Mutant(
+        name,
+        what,
+        () ->
+            new Bugs() {
+              @Override
+              public Ports outagePorts(Ports ports) {
+                return AlteredApi.atSites(
+                    ports,
+                    api ->
+                        new Writes(
+                            api,
+                            ports.tenant().name(),
+                            (annotations, deployment) ->
+                                annotations.putNull(key.apply(deployment))));
+              }
+            });
   }
 
   private static final class Releases extends AlteredDecisions {

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.oracle;
 
+import io.siterecovery.common.ParameterCache;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.simulator.world.Author;
@@ -34,6 +35,8 @@ public final class Isolation {
             : in.isEmpty()
                 ? !key.kind().kind().startsWith("ValidatingAdmission")
                     || key.name().endsWith("-" + author.deployment())
+                    // All deployments share this policy, which holds nothing of any of them.
+                    || key.name().equals(ParameterCache.NAME)
                 : owns(author.deployment(), in);
     if (!own) {
       found.accept(

@@ -1,21 +1,30 @@
 package io.siterecovery.simulator.oracle;
 
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * UserObjectsAreKept: the control plane never deletes or reverts what a user created. Authorship
- * comes from the writes themselves, never from annotations.
+ * UserObjectsAreKept and LastCopiesAreKept: the control plane never deletes or reverts what a user
+ * created, nor a copy whose original is gone. Authorship comes from the writes themselves, never
+ * from annotations.
  */
 final class KeepRules {
 
+  /** A deletion that was decided before the original went may take this long to arrive. */
+  private static final long IN_FLIGHT = 30 * EventQueue.SECOND;
+
+  private final LongSupplier now;
   private final World world;
   private final StoredState truth;
   private final BiConsumer<String, String> found;
@@ -23,8 +32,12 @@ final class KeepRules {
   /** Values that users wrote into VMs, and that no user has replaced or deleted since. */
   private final Set<String> edits = new HashSet<>();
 
-  KeepRules(World world, StoredState truth, BiConsumer<String, String> found) {
+  /** When users deleted VMs and PVCs that they have not created again, by site and key. */
+  private final Map<String, Long> deletedAt = new HashMap<>();
+
+  KeepRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
     this.world = world;
+    this.now = now;
     this.truth = truth;
     this.found = found;
   }
@@ -33,7 +46,11 @@ final class KeepRules {
     Stored before = change.before();
     Stored after = change.now();
     if (before == null) {
+      deletedAt.remove(change.server().name() + change.key());
       return;
+    }
+    if (change.author().human() && (after == null || after.deleting())) {
+      deletedAt.putIfAbsent(change.server().name() + change.key(), now.getAsLong());
     }
     if (change.author().ours() && !before.deleting() && (after == null || after.deleting())) {
       deleted(change, before);
@@ -62,12 +79,25 @@ final class KeepRules {
     String what = change.author().who() + " deleted " + key + " on " + site;
     if (!truth.users().isMadeByControlPlane(gone) && !isException(gone)) {
       found.accept("UserObjectsAreKept", what + ", which it did not create");
+    } else if (isLastCopy(key, site)) {
+      found.accept("LastCopiesAreKept", what + ", although a user has deleted its original");
     } else if (key.kind().equals(ResourceKind.PROTECTION_GROUP)
         && world.layout().groups().stream()
             .filter(group -> StoredState.isOf(group, key) && !group.onQuorumCluster())
             .anyMatch(group -> truth.heldAt(group, site))) {
       found.accept("UserObjectsAreKept", what + ", its active site");
     }
+  }
+
+  private boolean isLastCopy(ObjectKey key, String site) {
+    Long since = deletedAt.get((site.equals(World.EAST) ? World.WEST : World.EAST) + key);
+    return since != null
+        && since + IN_FLIGHT < now.getAsLong()
+        && Set.of(
+                ResourceKind.VIRTUAL_MACHINE,
+                ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                ResourceKind.PERSISTENT_VOLUME)
+            .contains(key.kind());
   }
 
   private void replaced(Change change, Stored before) {

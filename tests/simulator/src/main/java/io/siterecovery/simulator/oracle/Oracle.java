@@ -62,7 +62,7 @@ public final class Oracle {
     this.boot = new BootRules(world, truth, events::micros, this::found);
     this.taints = new TaintRules(world, truth, events::micros, this::found);
     this.disks = new DiskRules(world, truth, this::found);
-    this.keep = new KeepRules(world, truth, this::found);
+    this.keep = new KeepRules(world, truth, events::micros, this::found);
     this.end = new EndRules(world, truth, disks, this::found);
     this.rescue = new RescueRules(world, truth, events::micros, trace, this::found);
     this.isolation = new Isolation(world, this::found);

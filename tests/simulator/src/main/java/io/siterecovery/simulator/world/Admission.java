@@ -1,6 +1,7 @@
 package io.siterecovery.simulator.world;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.ParameterCache;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.StartGuard;
@@ -75,6 +76,18 @@ public final class Admission {
     }
   }
 
+  /** The model's cache of parameters never stops, so it has the stored version. */
+  void checkDryRun(Stored object) {
+    if (object.key().kind().equals(ResourceKind.CONFIG_MAP)
+        && server
+            .get(ResourceKind.ADMISSION_POLICY, "", ParameterCache.NAME)
+            .filter(this::bound)
+            .isPresent()) {
+      throw new KubernetesFailure(
+          Reason.FORBIDDEN, 403, ParameterCache.denial(object.text("metadata", "resourceVersion")));
+    }
+  }
+
   /** Plants a bug: the start guard ignores the boots of all other nodes. */
   public void guardOnlyTargetNode() {
     onlyTargetNode = true;
@@ -94,7 +107,7 @@ public final class Admission {
   }
 
   /** Whether a start guard denies binding the VM's pod to the node, and booting its guest. */
-  boolean deniesStart(Machine vm, String target) {
+  public boolean deniesStart(Machine vm, String target) {
     return server
         .list(ResourceKind.ADMISSION_POLICY, "")
         .filter(policy -> policy.key().name().startsWith(START_GUARD))

@@ -183,6 +183,9 @@ public final class ApiServer {
       throw new KubernetesFailure(
           guarded(patch) ? Reason.CONFLICT : Reason.INVALID, 422, String.valueOf(e.getMessage()));
     }
+    if (dryRun) {
+      admission().checkDryRun(before);
+    }
     return write(author, before, tree, status, dryRun);
   }
 

@@ -68,6 +68,7 @@ public final class Broker {
   private final EventQueue events;
   private final Map<String, Topic> topics = new TreeMap<>();
   private final List<Runnable> whenBack = new ArrayList<>();
+  private final List<Runnable> listeners = new ArrayList<>();
   private boolean away;
   private double slow;
 
@@ -83,8 +84,14 @@ public final class Broker {
     return away;
   }
 
+  /** Adds a listener for the start and the end of each outage. */
+  public void listen(Runnable listener) {
+    listeners.add(listener);
+  }
+
   public void away(boolean now) {
     away = now;
+    listeners.forEach(Runnable::run);
     if (!now) {
       List<Runnable> all = List.copyOf(whenBack);
       whenBack.clear();
