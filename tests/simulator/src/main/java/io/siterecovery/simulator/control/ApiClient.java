@@ -99,12 +99,14 @@ final class ApiClient implements KubernetesApi {
       ResourceKind kind, @Nullable String namespace, @Nullable String labelSelector) {
     return read(
         "list " + kind.plural(),
-        () ->
-            server
-                .list(kind, kind.namespaced() ? namespace : "")
-                .filter(o -> selected(o, labelSelector))
-                .map(Stored::object)
-                .toList());
+        () -> {
+          server.requireServed(kind);
+          return server
+              .list(kind, kind.namespaced() ? namespace : "")
+              .filter(o -> selected(o, labelSelector))
+              .map(Stored::object)
+              .toList();
+        });
   }
 
   private static boolean selected(Stored object, @Nullable String labelSelector) {

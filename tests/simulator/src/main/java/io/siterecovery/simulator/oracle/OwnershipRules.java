@@ -77,7 +77,7 @@ final class OwnershipRules {
       return;
     }
     if (change.now() == null) {
-      if (!change.author().human()) {
+      if (!change.author().human() && !isDeletedByUser(group.get())) {
         found.accept("FencingComesFirst", "the GroupOwnership of " + group.get() + " was deleted");
       }
       return;
@@ -94,6 +94,10 @@ final class OwnershipRules {
     lock(group.get(), change, before, next);
   }
 
+  private boolean isDeletedByUser(Group group) {
+    return truth.users().hasReset(group) && !truth.isDefined(group);
+  }
+
   private void holder(Group group, Ownership before, Ownership next) {
     if (before.owner().equals(next.owner())) {
       followed(group, before, next);
@@ -102,7 +106,7 @@ final class OwnershipRules {
     switch (next.owner()) {
       case Owner.Unclaimed() -> {
         // The record of a group that a user has deleted keeps only its history.
-        if (!truth.users().hasReset(group) || truth.isDefined(group)) {
+        if (!isDeletedByUser(group)) {
           found.accept(
               "FencingComesFirst",
               group + " was " + before.owner() + " and now has no active site");

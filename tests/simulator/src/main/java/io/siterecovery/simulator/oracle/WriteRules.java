@@ -308,18 +308,19 @@ final class WriteRules {
   /** Whether the VM has left the group, and can start at no more than one site. */
   private boolean leftAndAlone(String site, Group group, String namespace, String vm) {
     String other = site.equals(World.EAST) ? World.WEST : World.EAST;
-    boolean fencedThere =
-        world
-            .at(other)
-            .get(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
-            .filter(fence -> fence.at("data").has(vm))
-            .isPresent();
+    boolean isOffThere =
+        world.at(other).get(ResourceKind.VIRTUAL_MACHINE, namespace, vm).isEmpty()
+            || world
+                .at(other)
+                .get(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
+                .filter(fence -> fence.at("data").has(vm))
+                .isPresent();
     return group.machines().stream()
         .filter(machine -> machine.name().equals(vm) && truth.isReleased(group, machine))
         .anyMatch(
             machine ->
                 world.at(site).get(ResourceKind.VIRTUAL_MACHINE, namespace, vm).isEmpty()
-                    || (fencedThere && world.kubeVirt(other).guest(machine).isEmpty()));
+                    || (isOffThere && world.kubeVirt(other).guest(machine).isEmpty()));
   }
 
   private long epoch(Group group) {

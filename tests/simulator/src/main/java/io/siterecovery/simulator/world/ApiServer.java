@@ -134,15 +134,20 @@ public final class ApiServer {
     return List.copyOf(objects.subMap(from, true, to, true).values()).stream();
   }
 
+  /** An older cluster serves only the beta version of admission policies. */
+  public void requireServed(ResourceKind kind) {
+    if (kind.equals(ResourceKind.ADMISSION_POLICY) && !admission.served()) {
+      throw new KubernetesFailure(Reason.NOT_FOUND, 404, "the server does not serve this kind");
+    }
+  }
+
   public Stored create(Author author, ResourceKind kind, ObjectNode given) {
     requireReachable(author);
     ObjectNode tree = given.deepCopy();
     ObjectNode meta = (ObjectNode) tree.get("metadata");
     String namespace = meta.path("namespace").asText("");
     ObjectKey key = new ObjectKey(kind, namespace, meta.path("name").asText());
-    if (kind.equals(ResourceKind.ADMISSION_POLICY) && !admission.served()) {
-      throw new KubernetesFailure(Reason.NOT_FOUND, 404, "the server does not serve this kind");
-    }
+    requireServed(kind);
     if (objects.containsKey(key)) {
       throw new KubernetesFailure(Reason.ALREADY_EXISTS, 409, key + " already exists");
     }
