@@ -219,11 +219,9 @@ class GroupEffectsIT {
 
   @Test
   void a_copy_goes_only_where_its_data_is_retained() {
+    // One cluster plays both sites, so this VM is its own original.
     MemberRemoval.Step.Delete step =
-        new MemberRemoval.Step.Delete(
-            CLUSTER,
-            new MemberRemoval.ManagedObject(ResourceKind.VIRTUAL_MACHINE, NAMESPACE, "gone", "uid"),
-            List.of(claim(), volume("Delete")));
+        new MemberRemoval.Step.Delete(CLUSTER, vm(), List.of(claim(), volume("Delete")));
     assertThatThrownBy(() -> run(() -> departures.execute(GROUP, step, Set.of())))
         .hasMessageContaining("not Retain");
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isTrue();
@@ -237,6 +235,34 @@ class GroupEffectsIT {
     run(() -> departures.execute(GROUP, step, Set.of()));
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isFalse();
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME, "", "pv")).isFalse();
+  }
+
+  private MemberRemoval.ManagedObject vm() {
+    made(
+        ResourceKind.CUSTOM_RESOURCE_DEFINITION,
+        "",
+        "virtualmachines.kubevirt.io",
+        Map.of(
+            "group",
+            "kubevirt.io",
+            "scope",
+            "Namespaced",
+            "names",
+            Map.of("kind", "VirtualMachine", "plural", "virtualmachines"),
+            "versions",
+            List.of(
+                Map.of(
+                    "name",
+                    "v1",
+                    "served",
+                    true,
+                    "storage",
+                    true,
+                    "schema",
+                    Map.of(
+                        "openAPIV3Schema",
+                        Map.of("type", "object", "x-kubernetes-preserve-unknown-fields", true))))));
+    return made(ResourceKind.VIRTUAL_MACHINE, NAMESPACE, "left", Map.of());
   }
 
   private MemberRemoval.ManagedObject claim() {

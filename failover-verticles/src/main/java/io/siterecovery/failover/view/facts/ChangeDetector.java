@@ -1,5 +1,6 @@
 package io.siterecovery.failover.view.facts;
 
+import io.siterecovery.common.HaController;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
@@ -17,6 +18,7 @@ import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
+import io.siterecovery.failover.core.group.membership.SpecRevision;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -61,7 +63,10 @@ final class ChangeDetector {
     return switch (subject) {
       case VirtualMachineFact _ -> machine(key, before, after);
       case VirtualMachineInstanceFact _ -> guest(key, before, after);
-      case LauncherPodFact pod -> new Change.Running(key.namespace(), Set.of(pod.vm()));
+      case LauncherPodFact pod ->
+          isOnlyExempted(before, after)
+              ? new Change.Machines(key.namespace(), Set.of())
+              : new Change.Running(key.namespace(), Set.of(pod.vm()));
       case PersistentVolumeClaimFact _ -> pvc(key);
       case PersistentVolumeFact _ -> disks.volume(key.cluster(), key.name());
       case VolumeAttachmentFact at -> running(disks.volume(key.cluster(), at.volume()));
@@ -70,6 +75,18 @@ final class ChangeDetector {
       case CustomResourceFact _ -> resource(key, before, after);
       case NodeFact _, StorageClassFact _, ReachabilityFact _ -> EVERYTHING;
     };
+  }
+
+  /** The control plane's own annotation of a pod changes no decision. */
+  private static boolean isOnlyExempted(@Nullable ClusterFact before, @Nullable ClusterFact after) {
+    return before instanceof LauncherPodFact was
+        && after instanceof LauncherPodFact is
+        && is.meta().annotations().containsKey(HaController.IGNORE_FAIL_OVER)
+        && was.meta().uid().equals(is.meta().uid())
+        && was.meta().deleting() == is.meta().deleting()
+        && was.phase().equals(is.phase())
+        && Objects.equals(was.node(), is.node())
+        && Objects.equals(was.size(), is.size());
   }
 
   /** The change of a VM. Its status is written frequently, and most of it is not in the fact. */
@@ -296,7 +313,14 @@ final class ChangeDetector {
         && was.meta().uid().equals(is.meta().uid())
         && was.spec().equals(is.spec())
         && Objects.equals(was.labels(), is.labels())
-        && was.meta().annotations().equals(is.meta().annotations());
+        && withoutRevision(was).equals(withoutRevision(is));
+  }
+
+  /** A new revision only records a spec that both objects already have. */
+  private static Map<String, String> withoutRevision(CustomResourceFact group) {
+    Map<String, String> rest = new HashMap<>(group.meta().annotations());
+    rest.remove(SpecRevision.ANNOTATION);
+    return rest;
   }
 
   private static Change group(FactKey key, CustomResourceFact was, CustomResourceFact is) {
