@@ -54,7 +54,7 @@ public final class ReleaseCommand implements Callable<Integer> {
           "If the other site cannot be checked, confirm that no VM has failed over to it.")
   private boolean force;
 
-  @Mixin private final IgnoredConsent consent = new IgnoredConsent();
+  @Mixin final IgnoredConsent consent = new IgnoredConsent();
   @Mixin private final Connection clusters = new Connection();
 
   @Override

@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.ResourceJson;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class HoldExtensionTest extends RunScene {
@@ -16,7 +17,7 @@ class HoldExtensionTest extends RunScene {
             + ",'after':[{'name':'dba','approval':{'users':['dba'],'expectedSeconds':7200}}]},"
             + FRONT;
     startPlanned();
-    assertThat(failovers.get(child(WEB)).meta().annotations())
+    assertThat(Objects.requireNonNull(failovers.get(child(WEB))).meta().annotations())
         .containsEntry(FailoverTimeouts.HOLD_EXTENSION, "7440");
   }
 

@@ -327,6 +327,12 @@ final class ChangeDetector {
     Optional<GroupId> group = group(key, is);
     boolean statusOnly =
         was.meta().deleting() == is.meta().deleting() && was.finalizers().equals(is.finalizers());
+    if (statusOnly
+        && was.status().equals(is.status())
+        && !was.meta().annotations().equals(is.meta().annotations())) {
+      // Only its revision is new.
+      return new Change.Machines(key.namespace(), Set.of());
+    }
     return group
         .<Change>map(g -> statusOnly ? new Change.GroupStatus(g) : new Change.Group(g))
         .orElse(EVERYTHING);
