@@ -234,6 +234,9 @@ final class ChangeDetector {
 
   private static Change fence(
       FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    if (before == null && after instanceof FenceFact created && created.claims().isEmpty()) {
+      return new Change.Machines(key.namespace(), Set.of());
+    }
     if (!(before instanceof FenceFact was) || !(after instanceof FenceFact is)) {
       return new Change.Namespace(key.namespace());
     }
