@@ -8,12 +8,11 @@ import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReplicaChangesTest {
-  private static final Function<String, Set<String>> SITE = _ -> Set.of("new-1", "new-2", "new-3");
+
   private final List<Replica> replicas =
       new ArrayList<>(
           List.of(
@@ -44,7 +43,7 @@ class ReplicaChangesTest {
   }
 
   private List<String> nodes(Pool... pools) {
-    return changes().placed(List.of(pools), SITE).values().stream()
+    return changes().placed(List.of(pools), ReplicaChangesTest::site).values().stream()
         .map(one -> one.map(ReplicaChanges.Creation::node).orElse("nowhere"))
         .toList();
   }
@@ -60,6 +59,10 @@ class ReplicaChangesTest {
                         new ManualCommand.LinstorChange("AddReplica", "new-1", resource, "thin")))
             .toList(),
         replicas,
-        SITE);
+        ReplicaChangesTest::site);
+  }
+
+  private static Set<String> site(String node) {
+    return node.startsWith("new-") ? Set.of("new-1", "new-2", "new-3") : Set.of(node);
   }
 }
