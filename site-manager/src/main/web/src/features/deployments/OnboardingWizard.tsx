@@ -133,7 +133,8 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
               {
                 value: 'A',
                 label: 'Asynchronous',
-                description: 'For distant sites. Recent writes can be lost with a site. Disks need an asynchronous storage class or policy.',
+                description:
+                  'For distant sites. Recent writes can be lost with a site. Disks need an asynchronous storage class or policy.',
               },
             ]}
           />
