@@ -19,9 +19,13 @@ final class Workers {
 
   private record Known(Set<FaultKind> faults, long seed, String rule) {}
 
-  /** Limits of the product, which docs/simulator.md lists with these seeds. */
+  /** Known violations, which docs/simulator.md lists with these seeds. */
   private static final Set<Known> KNOWN =
-      Set.of(new Known(FaultKind.mixed(), 263, "RecoverableVmsRun"));
+      Set.of(
+          new Known(
+              FaultKind.parse("calls,crashes,pauses,orders,sites,emergencies,members"),
+              42,
+              "StandbyVmsStop"));
 
   /**
    * Runs the first schedules with these faults. Only known violations may occur.

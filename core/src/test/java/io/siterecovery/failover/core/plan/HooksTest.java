@@ -251,6 +251,8 @@ class HooksTest extends RunScene {
             .path("spec");
 
     assertThat(spec.has("suspend")).isFalse();
+    assertThat(spec.at("/template/spec/tolerations").findValuesAsText("key"))
+        .contains("drbd.linbit.com/lost-quorum");
     assertThat(spec.path("backoffLimit").asInt()).isZero();
     assertThat(spec.path("activeDeadlineSeconds").asInt()).isEqualTo(20);
     assertThat(spec.path("ttlSecondsAfterFinished").asInt()).isPositive();
