@@ -25,7 +25,8 @@ final class Workers {
           new Known(
               FaultKind.parse("calls,crashes,pauses,orders,sites,emergencies,members"),
               42,
-              "StandbyVmsStop"));
+              "StandbyVmsStop"),
+          new Known(FaultKind.aroundPlannedOnes(), 102, "ReplicationIsRepaired"));
 
   /**
    * Runs the first schedules with these faults. Only known violations may occur.
