@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the modules for Kafka outages while this instance cannot use Kafka. Kafka assigns the
  * deployments, so an instance that starts during an outage gets none, and those of one that stops
- * go to nobody. Each instance therefore takes all deployments that its mode allows.
+ * are not reassigned. Each instance therefore takes all deployments that its mode allows.
  */
 final class OutageTenants {
   private static final Logger LOG = LoggerFactory.getLogger(OutageTenants.class);

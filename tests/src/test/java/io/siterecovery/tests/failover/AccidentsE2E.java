@@ -85,7 +85,7 @@ class AccidentsE2E {
 
   @Test
   void a_vm_stays_off_from_the_request_of_its_restore_until_the_end() {
-    protect("restored", "witness");
+    protect("restored", "another");
     in.primary.apply(
         """
         apiVersion: snapshot.kubevirt.io/v1beta1
@@ -107,12 +107,12 @@ class AccidentsE2E {
 
   /** The group has acted since, because it has started another VM that was stopped later. */
   private void staysOff(String vm) {
-    String before = in.primary.field("vmi", "witness", NAMESPACE, "{.metadata.uid}");
-    stop("witness");
+    String before = in.primary.field("vmi", "another", NAMESPACE, "{.metadata.uid}");
+    stop("another");
     awaitField(
         in.primary,
         "vmi",
-        "witness",
+        "another",
         "{.status.phase} {.metadata.uid}",
         now -> now.startsWith("Running") && !now.endsWith(before));
     assertThat(in.primary.field("vm", vm, NAMESPACE, "{.spec.running}{.spec.runStrategy}"))
