@@ -7,6 +7,7 @@ import io.siterecovery.simulator.mutant.Mutants;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -79,6 +80,11 @@ class MutantsTest {
   @MethodSource("ofRescues")
   void is_found_when_a_site_is_lost_for_good(String mutant) {
     found(mutant, QUICK);
+  }
+
+  @Test
+  void an_eviction_of_a_frozen_guest_is_found() {
+    found("pods-are-not-exempt", QUICK);
   }
 
   static Stream<String> ofGuards() {

@@ -7,8 +7,9 @@ import io.siterecovery.simulator.engine.RunTrace;
 
 /**
  * What follows when the link returns to a frozen guest whose VM now runs at the other site. DRBD
- * demotes the guest's disks, as Piraeus configures it to. The HA controller then evicts the pod
- * unless it is exempt, and KubeVirt starts the VM again unless it is fenced or halted.
+ * demotes the guest's disks and connects them again, as Piraeus configures it to. The HA controller
+ * then evicts the pod unless it is exempt, and KubeVirt starts the VM again unless it is fenced or
+ * halted.
  */
 public record Evictions(World world, EventQueue events, RunTrace trace) {
   private static final long EVERY = 5 * EventQueue.SECOND;
@@ -35,17 +36,23 @@ public record Evictions(World world, EventQueue events, RunTrace trace) {
 
   private void demote(Guest guest) {
     trace.log("drbd", () -> "demotes the disks of the frozen " + guest);
-    guest.devices.forEach(device -> device.resource.commands().forceSecondary(device));
-    ApiServer server = world.at(guest.site);
-    String namespace = guest.machine.namespace();
-    if (server
-        .get(ResourceKind.POD, namespace, guest.pod)
+    guest.devices.forEach(Evictions::demote);
+    if (world
+        .at(guest.site)
+        .get(ResourceKind.POD, guest.machine.namespace(), guest.pod)
         .filter(pod -> pod.annotation(HaController.IGNORE_FAIL_OVER).isEmpty())
         .isPresent()) {
       trace.log("drbd", () -> "the HA controller evicts " + guest);
-      server
-          .get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace, guest.machine.name())
-          .ifPresent(instance -> server.delete(Author.SYSTEM, instance.key(), null));
+      world.kubeVirt(guest.site).evict(guest);
+    }
+  }
+
+  private static void demote(Replica device) {
+    DrbdCommands commands = device.resource.commands();
+    commands.forceSecondary(device);
+    for (Link link : device.links) {
+      commands.connect(device, link.peer, false);
+      commands.connect(link.peer, device, false);
     }
   }
 }

@@ -327,6 +327,11 @@ public final class KubeVirt {
     }
   }
 
+  /** Ends the guest's instance. A VM that is still set to run gets a new one. */
+  void evict(Guest guest) {
+    instance(guest.machine).ifPresent(instance -> stop(guest.machine, instance));
+  }
+
   private void stop(Machine machine, Stored instance) {
     if (!instance.deleting()) {
       server.delete(Author.KUBEVIRT, instance.key(), null);
