@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Site Manager for users of several roles, by HTTP and in a browser. */
@@ -38,7 +37,9 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
   /** The pictures of the docs are screenshots that tests make. */
   private static final boolean WRITE_PICTURE = Boolean.getBoolean("picture.write");
 
-  private static final Duration MAX = Duration.ofMinutes(15);
+  /** The limit for one scenario. A walk through many takes as long as the machine needs. */
+  private static final Duration SCENARIO_TIMEOUT = Duration.ofMinutes(15);
+
   private static final Set<String> VIEWERS =
       Set.of("viewer", "operator", "tenant-admin", "platform-admin");
   private static final Set<String> MOVERS = Set.of("operator", "tenant-admin");
@@ -323,8 +324,14 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
       throws Exception {
     Path output = Files.createTempFile(Path.of("target"), "browser-", ".log");
     Process process = browser(script, settings, scenarios).redirectOutput(output.toFile()).start();
-    if (!process.waitFor(MAX.toSeconds(), TimeUnit.SECONDS)) {
-      process.destroy();
+    // The script prints a line after each scenario.
+    long printed = 0;
+    while (!process.waitFor(SCENARIO_TIMEOUT)) {
+      if (Files.size(output) == printed) {
+        process.destroy();
+        throw new AssertionError("a scenario is stuck after:\n" + Files.readString(output));
+      }
+      printed = Files.size(output);
     }
     assertThat(process.waitFor()).as(Files.readString(output)).isZero();
     System.out.print(Files.readString(output));
