@@ -232,9 +232,16 @@ class StartGuardsTest {
           case "get" -> Optional.of(KubernetesJson.object(namespace));
           case "mergePatch" -> KubernetesJson.object(namespace);
           case "find" -> kind.equals(ResourceKind.VIRTUAL_MACHINE) ? List.of() : instances;
-          case "list" -> kind.equals(ResourceKind.NODE) ? List.of(node()) : List.of();
+          case "list" -> list(kind);
           default -> List.of();
         });
+  }
+
+  private List<GenericKubernetesResource> list(ResourceKind kind) {
+    if (kind.equals(ResourceKind.NAMESPACE) && StartGuard.of("prod", namespace).isPresent()) {
+      return List.of(KubernetesJson.object(namespace));
+    }
+    return kind.equals(ResourceKind.NODE) ? List.of(node()) : List.of();
   }
 
   private void reach(String site, boolean reachable, Instant since) {
