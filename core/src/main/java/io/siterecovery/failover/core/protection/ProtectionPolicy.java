@@ -80,8 +80,12 @@ public final class ProtectionPolicy {
           ? idle(status, observed)
           : Activation.next(status, observed);
     }
+    // The DRBDVolumes do not record a switch that ended while their clusters were unreachable.
+    boolean hasFrontends = disks(status).stream().anyMatch(disk -> disk.frontend() != null);
     Optional<ProtectionStep> upkeep =
-        observed.isSwitched() ? ProtectedVmUpkeep.upkeep(status, observed) : Optional.empty();
+        observed.isSwitched() || hasFrontends
+            ? ProtectedVmUpkeep.upkeep(status, observed)
+            : Optional.empty();
     return upkeep.orElseGet(() -> inPhase(status, observed));
   }
 

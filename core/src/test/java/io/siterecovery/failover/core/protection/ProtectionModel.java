@@ -43,6 +43,7 @@ final class ProtectionModel {
   boolean gone;
   boolean operatorAnswers = true;
   boolean connected = true;
+  boolean reachable = true;
 
   Use use = Use.OWN;
   boolean halted;
@@ -100,7 +101,7 @@ final class ProtectionModel {
 
   private Replica replica(String cluster, @Nullable DrbdVolumeSpec its, DrbdVolumeStatus said) {
     boolean settled = Objects.equals(said.observedGeneration(), (long) specGeneration);
-    return new Replica(cluster, true, Optional.ofNullable(its), said, settled, "");
+    return new Replica(cluster, reachable, Optional.ofNullable(its), said, settled, "");
   }
 
   private ProtectionObservation observe() {

@@ -138,6 +138,17 @@ class ProtectionPolicyTest {
   }
 
   @Test
+  void a_switch_that_ends_while_the_clusters_count_as_unreachable_is_recorded_afterwards() {
+    world.until("StartingVM");
+    world.reachable = false;
+    world.pass(Duration.ofSeconds(30));
+    world.reachable = true;
+    world.settle();
+    assertThat(world.status.phase()).isEqualTo("Protected");
+    assertThat(world.spec.sourcePVC()).isNull();
+  }
+
+  @Test
   void a_protected_vm_reports_interrupted_replication() {
     world.settle();
     assertThat(world.status.message()).contains("all writes are replicated");
@@ -172,10 +183,6 @@ class ProtectionPolicyTest {
             enter -> assertThat(enter.next().cluster()).isEqualTo("cluster2"));
   }
 
-  /**
-   * Random runs with lost, repeated and late writes, in which users start and stop VMs and delete
-   * requests.
-   */
   @Test
   void a_vm_that_was_switched_to_the_backing_pvc_of_a_failed_disk_can_be_unprotected() {
     ProtectionModel rescued = new ProtectionModel(false);
@@ -190,6 +197,10 @@ class ProtectionPolicyTest {
     assertThat(rescued.gone).isTrue();
   }
 
+  /**
+   * Random runs with lost, repeated and late writes, in which users start and stop VMs and delete
+   * requests.
+   */
   @Test
   void no_interruption_loses_a_write() {
     for (int seed = 0; seed < 1000; seed++) {
