@@ -52,7 +52,8 @@ public record ChildFailover(CustomResourceFact fact) {
             .hold(hold ? true : null)
             .build();
     Map<String, String> annotations = new TreeMap<>(run.childAnnotations(draft.decisions));
-    if (hold) {
+    // A user who sets the timeout on this very run has chosen how long its VMs may stay stopped.
+    if (hold && !annotations.containsKey(ApiGroups.PREFIX + "OPERATOR_TIMEOUT")) {
       annotations.put(
           FailoverTimeouts.HOLD_EXTENSION, Long.toString(longestRun(run.plan()).toSeconds()));
     }
