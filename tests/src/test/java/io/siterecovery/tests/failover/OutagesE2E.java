@@ -20,6 +20,9 @@ class OutagesE2E {
   private static final String NAMESPACE = "production";
   private static final String VM = "shop";
 
+  /** Admission comes before the lookup of the pod. */
+  private static final String ADMITTED = "not found";
+
   @Test
   void a_vm_restarts_at_its_own_site_after_a_reboot_whatever_else_is_down() {
     try (FailoverWorld in =
@@ -35,6 +38,7 @@ class OutagesE2E {
       in.world.stopKafka();
       keepsRunning(in);
       awaitRestart(in, reboot(in));
+      assertThat(scheduleMigration(in)).contains(ADMITTED);
 
       in.world.controlPlane().kill();
       keepsRunning(in);
@@ -46,11 +50,13 @@ class OutagesE2E {
               text -> text.contains("1 VM cannot start on cluster1: production/shop"));
       assertThat(pgctl.type("status -o jsonpath={.findings[0].command}").text())
           .contains("pgctl release cluster1");
+      assertThat(scheduleMigration(in)).contains("the protected VM cannot start");
       in.world.controlPlane().revive();
       awaitRestart(in, before);
 
       in.world.controlPlane().kill();
       in.world.apiServer("cluster3").stop();
+      assertThat(phase(in.primary, NAMESPACE, VM)).isEqualTo("Running");
       before = reboot(in);
       in.world.apiServer("cluster2").stop();
       Kubectl.Answer unchecked = pgctl.type("release cluster1");
@@ -68,12 +74,27 @@ class OutagesE2E {
   /** A restart and a new disk need nothing of Site Recovery, as long as no node has booted. */
   private static void keepsRunning(FailoverWorld in) {
     assertThat(phase(in.primary, NAMESPACE, VM)).isEqualTo("Running");
+    assertThat(scheduleMigration(in)).contains(ADMITTED);
     String before = instance(in, "{.metadata.uid}");
     in.primary.ok("delete", "vmi", VM, "-n", NAMESPACE, "--wait=false");
     awaitRestart(in, before);
     String other = "new-" + before.substring(0, 8);
     in.world.addVm(NAMESPACE, other, DiskLayout.parse("two-at-dr"));
     await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, other), "Running"::equals);
+  }
+
+  /**
+   * The sandbox has no live migration. Its only step that our policies see is the scheduling of the
+   * target pod, so this asks for that, and returns the answer.
+   */
+  private static String scheduleMigration(FailoverWorld in) {
+    String pod = "virt-launcher-" + VM + "-abcde";
+    String binding =
+        """
+        {"apiVersion": "v1", "kind": "Binding", "metadata": {"name": "%s"}, "target": {"name": "node"}}"""
+            .formatted(pod);
+    String path = "/api/v1/namespaces/%s/pods/%s/binding".formatted(NAMESPACE, pod);
+    return in.primary.feed(binding, "create", "--raw", path, "-f", "-").text();
   }
 
   /** Returns the UID of the VMI that was lost. */
