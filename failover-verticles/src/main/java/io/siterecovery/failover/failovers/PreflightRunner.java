@@ -1,5 +1,7 @@
 package io.siterecovery.failover.failovers;
 
+import static io.vertx.core.Future.await;
+
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
@@ -9,6 +11,7 @@ import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.OutageRefusals;
 import io.siterecovery.failover.core.failover.Preflight;
+import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.AffectedGroups;
@@ -20,6 +23,7 @@ import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.vertx.core.Future;
 import java.util.Optional;
 
 /** Runs the preflight checks for Failovers that have not started. */
@@ -32,6 +36,7 @@ final class PreflightRunner {
   private final String deployment;
   private final TaintRemoval taintRemoval;
   private final TargetUsage usage;
+  private final LinstorCheck linstor;
   private final TenantRuntime runtime;
 
   PreflightRunner(
@@ -43,6 +48,7 @@ final class PreflightRunner {
     this.deployment = services.tenant().name();
     this.taintRemoval = taintRemoval;
     this.usage = new TargetUsage(services);
+    this.linstor = new LinstorCheck(services);
     this.runtime = services.runtime();
   }
 
@@ -73,7 +79,8 @@ final class PreflightRunner {
 
   /**
    * Evaluates a request. API servers are queried last, and only if all other checks pass: for what
-   * is in use at the target of a planned failover, and for the groups on tainted nodes.
+   * is in use at the target of a planned failover, for LINSTOR, and for the groups on tainted
+   * nodes.
    */
   private FailoverState evaluateNew(Pending pending, Stored stored, Preflight.Observed observed) {
     FailoverRequest request = isTooLate(stored) ? stored.request().asCancelled() : stored.request();
@@ -83,8 +90,11 @@ final class PreflightRunner {
         FailoverStore.planOf(next)
             .filter(accepted -> !accepted.isEmergency() && !accepted.isRetry());
     if (stopping.isPresent()) {
+      Future<Optional<Refusal>> storage = linstor.refusal();
       Usage read = usage.read(stopping.get(), stored.fact());
+      Optional<Refusal> refusal = await(storage);
       current = observer.preflight(stored, runtime.now(), read);
+      current = refusal.map(current::refusingPlanned).orElse(current);
       next = ifNoGroupIsAffected(pending, request, current);
     }
     Optional<AcceptedFailover> accepted = FailoverStore.planOf(next);

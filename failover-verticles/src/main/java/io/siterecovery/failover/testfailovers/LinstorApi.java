@@ -5,6 +5,7 @@ import static io.vertx.core.Future.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.adapter.LinstorProxy;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
@@ -70,7 +71,7 @@ final class LinstorApi {
 
   /** Calls a service through the API server of its cluster. */
   LinstorApi(KubernetesApi cluster, @Nullable LinstorService where) {
-    this(LinstorRoute.proxied(cluster, where));
+    this(LinstorProxy.of(cluster, where)::call);
   }
 
   /** Reads everything that a preflight needs. */

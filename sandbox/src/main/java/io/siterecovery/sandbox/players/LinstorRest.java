@@ -56,6 +56,15 @@ public final class LinstorRest implements ProxiedService {
               .put("reason", "Timeout")
               .put("message", "the server was unable to return a response"));
 
+  /** The API server's response once the controller's pod is not ready. */
+  private static final Response NO_ENDPOINTS =
+      new Response(
+          503,
+          JSON.objectNode()
+              .put("kind", "Status")
+              .put("reason", "ServiceUnavailable")
+              .put("message", "no endpoints available for service \"linstor-controller:3370\""));
+
   private record Snapshot(
       String name, String resource, List<String> nodes, boolean successful, List<Long> kib) {}
 
@@ -147,7 +156,7 @@ public final class LinstorRest implements ProxiedService {
       return LOST;
     }
     if (dead) {
-      return LOST;
+      return NO_ENDPOINTS;
     }
     Response response = carryOut(request, path);
     callListener.onCall(Stage.DONE, call);

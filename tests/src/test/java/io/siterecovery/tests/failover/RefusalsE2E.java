@@ -56,6 +56,16 @@ class RefusalsE2E {
     assertThat(in.primary.feed(odd, "apply", "-f", "-").text()).contains("spec.target");
     assertThat(instances()).isEqualTo(vms);
 
+    in.world.linstor().die();
+    try {
+      request("no-linstor", "checkout", "dr");
+      assertThat(refusal(in.primary, NAMESPACE, "no-linstor"))
+          .contains("the LINSTOR controller is down", "piraeus-datastore of the cluster quorum");
+    } finally {
+      in.world.linstor().revive();
+    }
+    assertThat(instances()).isEqualTo(vms);
+
     in.primary.apply(group(CANONICAL, NAMESPACE, "thief", "prod-vm-3", "prod-vm-1"));
     describes(
         NAMESPACE, "thief", "VM prod-vm-1 already belongs to protection group default/checkout");

@@ -95,6 +95,13 @@ final class ReadinessMessages {
                       c.degraded() ? "Degraded" : "Unknown"),
                   c.group())
               .details(c.replication());
+      case ReadinessCause.LinstorDown c ->
+          Message.of(
+                  Reason.LINSTOR_UNAVAILABLE,
+                  "the LINSTOR controller is down, so the target could not attach any disk; nothing was changed")
+              .next(
+                  "restore its pod in the namespace %s of the cluster %s, then %s. If the controller has moved, set spec.linstor in the ProtectionZone",
+                  c.namespace(), c.cluster(), Message.RETRY);
       case ReadinessCause.SnapshotRunning c ->
           Message.of(
                   Reason.SNAPSHOT_RUNNING,

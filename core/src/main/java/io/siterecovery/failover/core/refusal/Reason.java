@@ -23,6 +23,7 @@ public enum Reason {
   HOST_LOST("HostLost"),
   KAFKA_UNAVAILABLE("KafkaUnavailable"),
   LEFTOVER_PRIMARY("LeftoverPrimary"),
+  LINSTOR_UNAVAILABLE("LinstorUnavailable"),
   LOCK_HELD("LockHeld"),
   LOCK_LOST("LockLost"),
   MANUAL_ACTION_REQUIRED("ManualActionRequired"),

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.failover.core.replication.Replication;
@@ -50,7 +51,10 @@ final class PossibleRequests {
           new MissingPrerequisite(Optional.of("vm"), "VM vm", /* nowhere= */ true));
 
   private static final List<Refusal> PLANNED_REFUSALS =
-      List.of(new Refusal("NotTakenOn", "x"), new Refusal("Contested", "x"));
+      List.of(
+          new Refusal("NotTakenOn", "x"),
+          new Refusal("Contested", "x"),
+          new Refusal(new ReadinessCause.LinstorDown("quorum", "piraeus-datastore")));
 
   private static final DrbdCommand DEMOTE =
       new DrbdCommand(

@@ -204,6 +204,10 @@ final class ApiClient implements KubernetesApi {
   /** LINSTOR completes the request even if the caller gets no response. */
   @Override
   public Future<ServiceAnswer> callService(ServiceRequest request) {
+    if (world.linstor().isEmpty()) {
+      return Future.failedFuture(
+          new KubernetesFailure(KubernetesFailure.Reason.NOT_FOUND, 404, request.service()));
+    }
     Promise<ServiceAnswer> done = Promise.promise();
     Promise<ServiceAnswer> received = Promise.promise();
     Supplier<Boolean> effect =
