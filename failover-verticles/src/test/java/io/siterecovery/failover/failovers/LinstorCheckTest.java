@@ -35,7 +35,7 @@ class LinstorCheckTest {
   @Test
   void refuses_until_the_service_has_a_ready_pod_and_shares_the_answer_for_a_moment() {
     Future<ServiceAnswer> up = answer;
-    answer = failure(503, "no endpoints available for service \"linstor-controller:3370\"");
+    answer = failure(503, "no endpoints available for service \"linstor-controller\"");
     assertThat(reason()).contains("LinstorUnavailable");
     answer = up;
     assertThat(reason()).contains("LinstorUnavailable");

@@ -63,7 +63,7 @@ public final class LinstorRest implements ProxiedService {
           JSON.objectNode()
               .put("kind", "Status")
               .put("reason", "ServiceUnavailable")
-              .put("message", "no endpoints available for service \"linstor-controller:3370\""));
+              .put("message", "no endpoints available for service \"linstor-controller\""));
 
   private record Snapshot(
       String name, String resource, List<String> nodes, boolean successful, List<Long> kib) {}
