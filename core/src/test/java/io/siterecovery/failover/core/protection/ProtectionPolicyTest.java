@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -145,7 +146,7 @@ class ProtectionPolicyTest {
     world.reachable = true;
     world.settle();
     assertThat(world.status.phase()).isEqualTo("Protected");
-    assertThat(world.spec.sourcePVC()).isNull();
+    assertThat(Objects.requireNonNull(world.spec).sourcePVC()).isNull();
   }
 
   @Test
