@@ -326,12 +326,14 @@ class PausedInstanceE2E {
   /**
    * Whether a write creates the Lease that displays the lock, as decided before the pause. No API
    * server can refuse such a create if it was already on its way. A Lease that the instance decides
-   * to write after the pause is a fault.
+   * to write after the pause is a fault. Deleting the Lease is right, since the failover has ended.
    */
   private static boolean isLateLease(HistoryEntry entry, Instant continued) {
-    return entry.verb().equals("create")
-        && entry.name().startsWith("failover-lock-")
-        && Instant.parse(entry.object().at("/spec/renewTime").asText()).isBefore(continued);
+    return entry.name().startsWith("failover-lock-")
+        && (entry.verb().equals("delete")
+            || (entry.verb().equals("create")
+                && Instant.parse(entry.object().at("/spec/renewTime").asText())
+                    .isBefore(continued)));
   }
 
   /** Whether a write changes more than information for users, such as Events and statuses. */

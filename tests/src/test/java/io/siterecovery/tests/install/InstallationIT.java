@@ -196,7 +196,12 @@ class InstallationIT {
       assertThat(writesOfUsers()).isEqualTo(before);
     }
     quorum.type(playbook);
-    quorum.type(installing.startingWith("kubectl --kubeconfig ~/.kube/config-cluster3").getFirst());
+    // The manual's timeout is for a machine of its own. Here it would assert speed.
+    String wait =
+        installing.startingWith("kubectl --kubeconfig ~/.kube/config-cluster3").getFirst();
+    quorum.type(
+        wait.replace("--timeout=300s", "--timeout=900s").strip()
+            + " || { kubectl get protectionzones -A -o yaml; false; }");
     if (checks) {
       assertThat(quorum.type(check)).contains("changed=0");
     }
