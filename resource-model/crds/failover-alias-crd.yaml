@@ -280,6 +280,13 @@ spec:
                           description: Warning to review before confirming the failover.
                           type: string
                           maxLength: 1024
+                        disksLeftBehind:
+                          description: "PVCs that the VM uses now, and would start without."
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 253
+                          maxItems: 64
                       required:
                       - outcome
                       - from

@@ -889,7 +889,7 @@ spec:
                   type: object
                   properties:
                     severity:
-                      description: "Critical: VMs are down, or could not be recovered. Warning: a risk. Info: advice."
+                      description: "Critical: VMs are down or may be, or data is being lost. Warning: a risk. Info: advice."
                       type: string
                       enum:
                       - Critical
@@ -900,7 +900,7 @@ spec:
                       type: string
                       maxLength: 128
                     about:
-                      description: "The site, group, plan or run that the finding is about. Unset if it sums up several."
+                      description: "The site, node, group, plan or run that the finding is about. Unset if it sums up several."
                       type: object
                       properties:
                         kind:
@@ -965,7 +965,7 @@ spec:
                       type: object
                       properties:
                         type:
-                          description: "What to do with the site, group or run that the finding is about."
+                          description: "What to do with the site, node, group or run that the finding is about."
                           type: string
                           enum:
                           - RecoverSite
@@ -980,12 +980,14 @@ spec:
                           - ReplaceCredential
                           - Unfreeze
                           - Explain
+                          - RecoverNode
+                          - ReplaceNode
                         target:
-                          description: "The site to fail over to, or whose data a repair keeps."
+                          description: "The site at which to start the VMs, or whose data a repair keeps."
                           type: string
                           maxLength: 253
                         name:
-                          description: "The Failover to watch, the step to approve, or the role of the site with the credential."
+                          description: "The Failover to watch, the step to approve, the site of the node, or the role of the site with the credential."
                           type: string
                           maxLength: 256
                         emergency:

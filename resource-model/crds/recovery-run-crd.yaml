@@ -158,6 +158,9 @@ spec:
               unattended:
                 description: "Set to true so that the run never waits for a person. It skips approvals, goes on where a failure would pause it, and records both. Runs that it has already created for plans are not affected."
                 type: boolean
+              keep:
+                description: "Keeps the copies of a test that has run to its end for 24 hours, or until one of its TestFailovers is deleted."
+                type: boolean
             required:
             - targetCluster
             x-kubernetes-validations:
@@ -167,12 +170,14 @@ spec:
               message: "partial requires groups, and a test requires plan or allGroups"
             - rule: '!self.force || self.type == ''emergency'''
               message: "force applies only to emergencies: remove it, or set type: emergency"
-            - rule: has(self.plan) == has(oldSelf.plan) && has(self.reason) == has(oldSelf.reason) && (!has(self.plan) || self.plan == oldSelf.plan) && (!has(self.reason) || self.reason == oldSelf.reason) && (!has(self.allGroups) || !has(oldSelf.allGroups) || self.allGroups == oldSelf.allGroups) && has(self.testNamespace) == has(oldSelf.testNamespace) && (!has(self.testNamespace) || self.testNamespace == oldSelf.testNamespace) && has(self.groups) == has(oldSelf.groups) && (!has(self.groups) || self.groups == oldSelf.groups) && has(self.partial) == has(oldSelf.partial) && (!has(self.partial) || self.partial == oldSelf.partial) && self.type == oldSelf.type && self.targetCluster == oldSelf.targetCluster && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun
+            - rule: has(self.plan) == has(oldSelf.plan) && has(self.reason) == has(oldSelf.reason) && (!has(self.plan) || self.plan == oldSelf.plan) && (!has(self.reason) || self.reason == oldSelf.reason) && (!has(self.allGroups) || !has(oldSelf.allGroups) || self.allGroups == oldSelf.allGroups) && has(self.testNamespace) == has(oldSelf.testNamespace) && (!has(self.testNamespace) || self.testNamespace == oldSelf.testNamespace) && has(self.groups) == has(oldSelf.groups) && (!has(self.groups) || self.groups == oldSelf.groups) && has(self.partial) == has(oldSelf.partial) && (!has(self.partial) || self.partial == oldSelf.partial) && has(self.keep) == has(oldSelf.keep) && (!has(self.keep) || self.keep == oldSelf.keep) && self.type == oldSelf.type && self.targetCluster == oldSelf.targetCluster && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun
               message: "only cancel, release and unattended can be changed: create a new RecoveryRun"
             - rule: self.cancel || !oldSelf.cancel
               message: "cancel cannot be unset: create a new RecoveryRun"
             - rule: '!has(self.testNamespace) || self.type == ''test'''
               message: "testNamespace applies only to tests: remove it, or set type: test"
+            - rule: '!has(self.keep) || self.type == ''test'''
+              message: "keep applies only to tests: remove it, or set type: test"
           status:
             description: Most recently observed state.
             type: object

@@ -1229,6 +1229,9 @@ components:
           description: "PersistentVolumeClaims of the other disks that the guest writes to; absent if there are none"
           items:
             type: "string"
+        paused:
+          type: "string"
+          description: "the reason of the condition Paused, or Frozen while the guest's file systems are frozen; absent otherwise"
     io.siterecovery.launcher-pod.observed.v1:
       title: "io.siterecovery.launcher-pod.observed.v1"
       type: "object"

@@ -162,6 +162,36 @@ tests:
               description: "To see the VMs and the next step, run: pgctl status"
               runbook: docs/runbook.md#diagnose-the-problem
               console: "/deployments/prod"
+  - name: SiteRecoveryNodeDown names the node and the command at once, and resolves
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_node_down_vms{tenant="prod",node="east-2"}', values: '0 4 0'}
+    alert_rule_test:
+      - {eval_time: 0m, alertname: SiteRecoveryNodeDown}
+      - {eval_time: 2m, alertname: SiteRecoveryNodeDown}
+      - eval_time: 1m
+        alertname: SiteRecoveryNodeDown
+        exp_alerts:
+          - exp_labels: {severity: critical, tenant: prod, node: east-2}
+            exp_annotations:
+              summary: "east-2 is down, with 4 protected VMs of deployment prod."
+              description: "Make sure that it is off. To recover its VMs, run: pgctl node recover east-2"
+              runbook: docs/runbook.md#a-node-is-down
+              console: "/deployments/prod"
+  - name: SiteRecoveryCredentialExpires follows the credential's own expiry
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_credential_expiry_seconds{tenant="prod",site="dr"}', values: '3600x2'}
+      - {series: 'site_recovery_credential_expiry_seconds{tenant="prod",site="primary"}', values: '2000000x2'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: SiteRecoveryCredentialExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, tenant: prod, site: dr}
+            exp_annotations:
+              summary: "The credential for the dr site of deployment prod expires in 1h 0m 0s."
+              description: "Replace it before it does: pgctl deployment replace-credential prod --site dr"
+              runbook: docs/onboarding.md#replace-credentials
   - name: SiteRecoveryVmsCannotWrite fires within a minute, and resolves
     interval: 1m
     input_series:

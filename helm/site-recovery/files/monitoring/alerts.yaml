@@ -111,6 +111,13 @@ groups:
           summary: "The kubeconfig for the {{ $labels.site }} site of deployment {{ $labels.tenant }} is {{ $value | humanizeDuration }} old."
           description: "Tokens usually expire after one year. Replace this one before it does: pgctl deployment replace-credential {{ $labels.tenant }} --site {{ $labels.site }}"
           runbook: docs/onboarding.md#replace-credentials
+      - alert: SiteRecoveryCredentialExpires
+        expr: min by (tenant, site) (site_recovery_credential_expiry_seconds) < 14 * 86400 > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The credential for the {{ $labels.site }} site of deployment {{ $labels.tenant }} expires in {{ $value | humanizeDuration }}."
+          description: "Replace it before it does: pgctl deployment replace-credential {{ $labels.tenant }} --site {{ $labels.site }}"
+          runbook: docs/onboarding.md#replace-credentials
       - alert: SiteRecoveryEventsWait
         expr: max by (tenant, topic) (site_recovery_queue_depth) >= 1000
         for: 5m
@@ -130,6 +137,14 @@ groups:
           summary: "The {{ $labels.site }} site of deployment {{ $labels.tenant }} is down."
           description: "To recover its VMs, run: pgctl failover --all --from {{ $labels.site }} --emergency --deployment {{ $labels.tenant }}"
           runbook: docs/runbook.md#a-site-is-lost
+          console: "/deployments/{{ $labels.tenant }}"
+      - alert: SiteRecoveryNodeDown
+        expr: max by (tenant, node) (site_recovery_node_down_vms) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} is down, with {{ $value }} protected VMs of deployment {{ $labels.tenant }}."
+          description: "Make sure that it is off. To recover its VMs, run: pgctl node recover {{ $labels.node }}"
+          runbook: docs/runbook.md#a-node-is-down
           console: "/deployments/{{ $labels.tenant }}"
       - alert: SiteRecoveryVmsDown
         expr: max by (tenant) (site_recovery_findings{severity="Critical",reason=~"NotRunning|LeftBehind|LeftBetween|AwaitingOperator|FailoverHeld"}) > 0

@@ -89,9 +89,9 @@ const scenarios = {
     await click(page, 'Recover VMs');
     await see(page, '1 of 36 VMs cannot fail over');
     assert.equal(await page.locator('.pf-v6-c-alert.pf-m-success').count(), 0);
-    await page.getByLabel('Reason').fill('fire');
     assert.ok(await button(page, 'Recover 35 VMs on dublin').isDisabled());
-    await page.getByLabel('Enter frankfurt to confirm').fill('frankfurt');
+    assert.equal(await page.getByLabel(/^Enter frankfurt/).count(), 0, 'nobody vouches for anything here');
+    await page.getByLabel('Reason').fill('fire');
     await click(page, 'Recover 35 VMs on dublin');
     await see(page, '35 of 36 protected VMs recovered on dublin.');
     await page.reload();

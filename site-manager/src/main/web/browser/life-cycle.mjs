@@ -101,7 +101,7 @@ const steps = {
     await page.getByRole('dialog').getByLabel('Protection groups').fill('5');
     await inspect(page, 'limits-dialog');
     await submit(page, 'Save');
-    await row(page, 'demo', '0 of 5').waitFor();
+    await row(page, 'demo', 'Limit: 5').waitFor();
     await inspect(page, 'deployments');
     await rowAction(page, 'demo', 'Edit settings');
     await page.getByLabel('Run by an administrator').check();
@@ -193,7 +193,13 @@ const steps = {
     await see(page, 'not-in-the-wizard');
     await click(page, 'Actions');
     await page.getByRole('menuitem', { name: 'Edit' }).click();
-    await row(page, 'web-vm-2').getByRole('checkbox').check();
+    await click(page, 'Cancel');
+    await visit(page, 'Virtual machines');
+    await click(row(page, 'web-vm-2', 'production'), 'Protect');
+    await page.getByRole('dialog').getByLabel('Protection group').selectOption('production/front');
+    await inspect(page, 'choose-group-dialog', ['desktop']);
+    await submit(page, 'Continue');
+    assert.ok(await row(page, 'web-vm-2').getByRole('checkbox').isChecked());
     await click(page, 'Review');
     await click(page, 'Save');
     await see(page, '2 of 2 VMs running');
@@ -387,6 +393,31 @@ const steps = {
     await allGroupsReady(page, 'cluster1', 3);
   },
 
+  /** The restart needs the user's own rights at the site. */
+  async loseNode(page) {
+    const hostOf = async () => (await stored('cluster1', 'vmi vm-database -n default')).status.nodeName;
+    const node = await hostOf();
+    await sandbox('power', 'off', node);
+    await visit(page, 'Overview');
+    await see(page, `${node} is down, with`);
+    await inspect(page, 'overview-node-down');
+    await click(page, 'Recover VMs');
+    await page.getByLabel(`Enter ${node} to confirm that it is powered off`).fill(node);
+    await inspect(page, 'node-dialog');
+    await click(page.getByRole('dialog'), 'Recover VMs');
+    await see(page, 'Fail over to cluster2 instead, or ask an administrator');
+    await kubectl('cluster1', 'create clusterrole nodes --verb=get,update --resource=nodes');
+    await kubectl('cluster1', 'create clusterrolebinding nodes --clusterrole=nodes --serviceaccount=production:owner');
+    await submit(page, 'Recover VMs');
+    await see(page, `${node} is down, with replicas of`);
+    await page.locator('[data-severity=Critical]').first().waitFor({ state: 'detached' });
+    assert.notEqual(await hostOf(), node);
+    await sandbox('power', 'on', node);
+    await see(page, `${node} is running again`);
+    await kubectl('cluster1', `taint node ${node} node.kubernetes.io/out-of-service-`);
+    await allGroupsReady(page, 'cluster1', 3);
+  },
+
   /** The link fails before the site, so that the site has writes that the other never gets. */
   async loseSite(page) {
     await sandbox('link', 'cut');
@@ -408,27 +439,37 @@ const steps = {
     await visit(page, 'Overview');
   },
 
+  /** The page covers the deployment staging too, whose group is at the same site. */
   async recover(page) {
+    await see(page, '9 protected VMs must be recovered, including those of staging');
     await click(page, 'Recover VMs');
-    await see(page, '5 unprotected VMs cannot be recovered');
-    await see(page, /of 7 VMs needs? your confirmation/);
+    await see(page, /\d unprotected VMs cannot be recovered/);
+    await see(page, /of 9 VMs needs? your confirmation/);
     await see(page, 'Waits for the approval check-database');
-    await page.getByLabel('I confirm that cluster1 is powered off').check();
+    await page.getByLabel('Enter cluster1 to confirm that it is powered off').fill('cluster1');
     await page.getByLabel('Reason').fill('power failure');
-    await page.getByLabel('Enter cluster1 to confirm').fill('cluster1');
     await inspect(page, 'recovery-review');
-    await click(page, 'Recover 7 VMs on cluster2');
+    await click(page, 'Recover 9 VMs on cluster2');
     await see(page, /recovered on cluster2 so far/);
     await see(page, 'check-database is waiting for approval');
     await row(page, 'front', 'Waiting for its stage').waitFor();
     await inspect(page, 'recovery-running', ['desktop']);
     await click(page, 'Approve');
     await submit(page, 'Approve');
-    await see(page, '7 of 7 protected VMs recovered on cluster2, but data may be lost');
-    assert.match(await download(page, page.getByRole('link', { name: 'Download report' })), /power failure/);
+    await see(page, '9 of 9 protected VMs recovered on cluster2, but data may be lost');
+    assert.match(await download(page, page.getByRole('link', { name: 'Download report' }).first()), /power failure/);
     assert.equal(await button(page, 'Fail back').getAttribute('aria-disabled'), 'true');
     await inspect(page, 'recovery-result');
     assert.equal((await runningVms('cluster2', 'production')).length, 5);
+    assert.equal((await runningVms('cluster2', 'staging')).length, 2);
+    await visit(page, 'Protection groups');
+    await button(page, 'Running, not replicated').nth(2).waitFor();
+    assert.equal(
+      await page.locator('main .sr-danger, main .pf-m-danger').count(),
+      0,
+      'nothing is red after a recovery',
+    );
+    await inspect(page, 'groups-recovered', ['desktop']);
   },
 
   async splitBrain(page) {
@@ -468,11 +509,13 @@ const steps = {
     await visit(page, 'Sites');
     await button(page, 'Actions').last().click();
     await page.getByRole('menuitem', { name: 'Fail back all groups to cluster1' }).click();
+    await page.getByLabel('Include deployment staging').uncheck();
     await see(page, '7 VMs can fail over without data loss');
-    await inspect(page, 'failback-dialog');
-    await submit(page, 'Fail back 7 VMs');
-    await visit(page, 'Overview');
-    await click(page, 'Decide');
+    await see(page, 'with its plan, plus the shutdown and approvals');
+    await inspect(page, 'failback-review');
+    await click(page, 'Fail back 7 VMs to cluster1');
+    await see(page, 'check-database is waiting for approval');
+    await inspect(page, 'failback-waiting', ['desktop']);
     await click(page, 'Approve');
     await submit(page, 'Approve');
     await allGroupsReady(page, 'cluster1', 3);
@@ -520,7 +563,7 @@ const steps = {
     await submit(page, 'Restart and replicate');
     await row(page, name, /Preparing disks|Syncing/).waitFor();
     await inspect(page, 'vms-replicating', ['desktop']);
-    await click(row(page, name), 'Create group');
+    await click(row(page, name), 'Add to a group');
     await page.getByRole('textbox', { name: 'Name', exact: true }).fill('replicated');
     await click(page, 'Review');
     await click(page, 'Create');

@@ -70,11 +70,11 @@ export const useDeploymentSettings = (name: string) =>
     refetchInterval: (query) => (query.state.error ? REFRESH_MS : false),
   });
 
-export const useDeployments = () =>
+export const useDeployments = (refetchInterval = REFRESH_MS) =>
   useQuery({
     queryKey: ['deployments'],
     queryFn: () => request<{ items: Deployment[]; continue?: string }>('GET', 'onboarding/deployments'),
-    refetchInterval: REFRESH_MS,
+    refetchInterval,
     gcTime: 0,
   });
 

@@ -132,8 +132,7 @@ function UserMenu() {
           isExpanded={isOpen}
           onClick={() => setOpen(!isOpen)}
         >
-          <UserIcon />
-          <span className="sr-wide-only"> {user.split(':').at(-1)}</span>
+          <UserIcon /> <span className="sr-user">{user}</span>
         </MenuToggle>
       )}
     >

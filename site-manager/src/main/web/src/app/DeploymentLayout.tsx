@@ -3,11 +3,11 @@ import { useEffect, useLayoutEffect, useMemo, useState, useSyncExternalStore } f
 import { Link, Outlet, useParams } from 'react-router';
 import { endSession } from '../api/queries';
 import { DialogHost } from '../components/dialogs';
-import { Loading, NoAccess } from '../components/States';
+import { Empty, Loading, NoAccess } from '../components/States';
 import { Connection } from '../feed/connection';
-import { FeedContext } from '../feed/context';
+import { FeedContext, feedOf } from '../feed/context';
 import { isOpen } from '../model/failover';
-import { asStale } from '../model/state';
+
 import { ConnectionBanner, OutageBanners } from './Banners';
 import { rememberDeployment } from './preferences';
 import { Shell } from './Shell';
@@ -21,10 +21,7 @@ export function DeploymentLayout() {
 function LiveDeployment({ name }: { name: string }) {
   const [connection] = useState(() => new Connection(name));
   const snapshot = useSyncExternalStore(connection.subscribe, connection.snapshot);
-  const feed = useMemo(() => {
-    const isCurrent = snapshot.status === 'live' || snapshot.status === 'connecting';
-    return { ...snapshot, state: snapshot.state && !isCurrent ? asStale(snapshot.state) : snapshot.state, connection };
-  }, [snapshot, connection]);
+  const feed = useMemo(() => feedOf(snapshot, connection), [snapshot, connection]);
   const { state, status, ended } = snapshot;
 
   // Opens the feed before the first layout, so that the state is transferred meanwhile.
@@ -63,7 +60,14 @@ function LiveDeployment({ name }: { name: string }) {
               </DialogHost>
             ) : (
               <PageSection>
-                <Loading label={`Loading ${name}`} />
+                {status === 'live' || status === 'connecting' ? (
+                  <Loading label={`Loading ${name}`} />
+                ) : (
+                  <Empty level="h1" title={`The state of ${name} is not available`}>
+                    This page fills in as soon as it is. Until then, run <code>pgctl status</code>, which reads the
+                    clusters directly.
+                  </Empty>
+                )}
               </PageSection>
             )}
           </>

@@ -48,7 +48,7 @@ function Navigation({ deployment, running }: { deployment?: string; running: num
             paths.operations,
             ['operations', 'failovers', 'runs'].includes(section ?? ''),
           )}
-          {item('Sites', paths.sites, section === 'sites' || section === 'recover')}
+          {item('Sites', paths.sites, ['sites', 'recover', 'evacuate'].includes(section ?? ''))}
         </NavGroup>
       )}
       <NavGroup title="Administration">

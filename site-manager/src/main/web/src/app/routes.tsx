@@ -55,6 +55,7 @@ const deploymentViews: RouteObject[] = [
   view('failovers/:failover', () => import('../features/operations/FailoverPage'), 'FailoverPage'),
   view('sites', () => import('../features/sites/SitesPage'), 'SitesPage'),
   view('recover/:site', () => import('../features/recovery/RecoveryPage'), 'RecoveryPage'),
+  view('evacuate/:site', () => import('../features/recovery/RecoveryPage'), 'EvacuationPage'),
   { path: '*', element: <NotFound title="Unknown page" parent={['Overview', '/']} /> },
 ];
 

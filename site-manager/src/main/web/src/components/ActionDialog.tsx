@@ -20,6 +20,8 @@ interface Props<T> extends EquivalentProps {
   isDisabled?: boolean;
   /** Text that the user must enter to confirm. */
   confirmWith?: string;
+  /** What the user confirms with it. */
+  confirms?: string;
   children: ReactNode;
 }
 
@@ -34,6 +36,7 @@ export function ActionDialog<T>({
   isDanger,
   isDisabled,
   confirmWith,
+  confirms,
   command,
   manifest,
   children,
@@ -61,7 +64,12 @@ export function ActionDialog<T>({
         <Form onSubmit={(event) => event.preventDefault()}>
           {children}
           {confirmWith && (
-            <TextField label={`Enter ${confirmWith} to confirm`} value={entered} onChange={setEntered} isRequired />
+            <TextField
+              label={`Enter ${confirmWith} to confirm${confirms ? ` that ${confirms}` : ''}`}
+              value={entered}
+              onChange={setEntered}
+              isRequired
+            />
           )}
           <Equivalent command={command} manifest={manifest} />
         </Form>

@@ -10,12 +10,14 @@ export interface EquivalentProps {
 }
 
 /** The command and the YAML that do the same as an action. */
-export function Equivalent({ command, manifest }: EquivalentProps) {
+export function Equivalent({ command, manifest, subject }: EquivalentProps & { subject?: string }) {
   const [isExpanded, setExpanded] = useState(false);
   if (!command && !manifest) return null;
   return (
     <ExpandableSection
-      toggleText={[command && 'Command', manifest && 'YAML'].filter(Boolean).join(' and ')}
+      toggleText={
+        [command && 'Command', manifest && 'YAML'].filter(Boolean).join(' and ') + (subject ? ` for ${subject}` : '')
+      }
       isExpanded={isExpanded}
       onToggle={(_, value) => setExpanded(value)}
     >

@@ -66,10 +66,10 @@ export function Elapsed({ from, to }: { from?: number; to?: number }) {
   );
 }
 
-/** Shortens the names of service accounts. Only a name that an API server verified is passed in. */
+/** The name is shown as Kubernetes has it, because plans and reports use that one. Only a name that an API server verified is passed in. */
 export function User({ name }: { name?: string }) {
   if (!name) return <Subtle>Unknown</Subtle>;
-  return <bdi title={name}>{name.replace(/^system:serviceaccount:([^:]+):/, '$1/')}</bdi>;
+  return <bdi className="sr-wrap">{name}</bdi>;
 }
 
 export function GroupLink({ id }: { id: string }) {

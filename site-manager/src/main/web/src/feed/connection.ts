@@ -61,11 +61,15 @@ export class Connection {
   private hasControlPlane = true;
   private upstreamSilentMs = 0;
   private isIdle = true;
-  private isPolling = false;
+
   private publishedAt = -Infinity;
   private pauseMs = MIN_PAUSE_MS;
 
-  constructor(readonly deployment: string) {}
+  /** @param isPolling a page that follows several deployments cannot keep a connection for each */
+  constructor(
+    readonly deployment: string,
+    private isPolling = false,
+  ) {}
 
   readonly snapshot = () => this.current;
 

@@ -2,9 +2,36 @@ import { createContext, useContext, useEffect, useState } from 'react';
 import { serverNow, useDeploymentSettings } from '../api/queries';
 import type { Permission } from '../api/types';
 import { pathsOf } from '../lib/paths';
-import type { Connection, Snapshot } from './connection';
+import { asStale } from '../model/state';
+import { Connection, type Snapshot } from './connection';
 
-export const FeedContext = createContext<(Snapshot & { connection: Connection }) | undefined>(undefined);
+export type Feed = Snapshot & { connection: Connection };
+
+export const FeedContext = createContext<Feed | undefined>(undefined);
+
+export function feedOf(snapshot: Snapshot, connection: Connection): Feed {
+  const isCurrent = snapshot.status === 'live' || snapshot.status === 'connecting';
+  return { ...snapshot, state: snapshot.state && !isCurrent ? asStale(snapshot.state) : snapshot.state, connection };
+}
+
+/** Follows other deployments than the one in the URL. */
+export function useFeeds(deployments: string[]): Feed[] {
+  const [feeds, setFeeds] = useState<ReadonlyMap<string, Feed>>(new Map());
+  const names = [...deployments].sort().join(' ');
+  useEffect(() => {
+    const stops = names
+      .split(' ')
+      .filter(Boolean)
+      .map((name) => {
+        const connection = new Connection(name, true);
+        return connection.subscribe(() =>
+          setFeeds((all) => new Map(all).set(name, feedOf(connection.snapshot(), connection))),
+        );
+      });
+    return () => stops.forEach((stop) => stop());
+  }, [names]);
+  return deployments.flatMap((name) => feeds.get(name) ?? []);
+}
 
 /** The deployment in the URL. Its views are rendered only once the state has arrived. */
 export function useDeployment() {

@@ -19,6 +19,7 @@ export function pathsOf(deployment: string) {
     failover: (name: string) => `${overview}/failovers/${name}`,
     sites: `${overview}/sites`,
     recover: (site: string) => `${overview}/recover/${site}`,
+    evacuate: (site: string) => `${overview}/evacuate/${site}`,
   };
 }
 

@@ -10,20 +10,27 @@ const STALE_AFTER_MS = 60_000;
 
 const TONES: Record<Finding['severity'], Tone> = { Critical: 'danger', Warning: 'warning', Info: 'info' };
 
-/** For the reasons that are not plain words. */
+/** For the reasons that are not plain words, or that say more about a group than that it is not ready. */
 const LABELS: Record<string, string> = {
   ApiOnlyDown: 'API server down',
   AwaitingOperator: 'Manual action required',
+  Frozen: 'Frozen',
+  HostLost: 'Node down',
   LeftBehind: 'VMs not recovered',
   LeftBetween: 'Failover interrupted',
   NoDrbd: 'Replication not installed',
   NoSecondReplica: 'Replica behind',
   NotAnswering: 'Site unreachable',
+  NotRecoverable: 'Not recoverable',
+  NotReplicated: 'Running, not replicated',
+  OutOfService: 'Node out of service',
   ProductionFreezes: 'Depends on the standby site',
+  ReplicaNodeLost: 'Replica node down',
   SplitBrainSuspected: 'Split brain',
   StandAlone: 'Replicas disconnected',
   Unclaimed: 'No active site',
   Unprotected: 'Unprotected VMs',
+  ValidationFailed: 'Validation failed',
 };
 
 export const findingVerdict = ({ severity, reason, message, details }: Finding): Verdict => ({
@@ -31,6 +38,16 @@ export const findingVerdict = ({ severity, reason, message, details }: Finding):
   label: LABELS[reason] ?? words(reason),
   detail: [message, ...details].join('\n'),
 });
+
+export const hasLabel = ({ reason }: Finding) => Object.hasOwn(LABELS, reason);
+
+/** The site of the node that a finding offers to recover or replace. */
+export const siteOfNode = ({ action }: Finding) =>
+  action?.type === 'RecoverNode' || action?.type === 'ReplaceNode' ? action.name : undefined;
+
+/** The number of VMs that are down, if that is what a finding is about. */
+export const vmsDown = (finding?: Finding) =>
+  finding?.severity === 'Critical' && finding.subjects[0]?.kind === 'VirtualMachine' ? finding.count : 0;
 
 export const subjectId = ({ namespace, name }: Item<Finding['subjects']>) =>
   namespace ? `${namespace}/${name}` : name;

@@ -1,7 +1,7 @@
 import { count, number, sum } from '../lib/format';
 import { type Failover, isOpen } from './failover';
 import type { Group } from './group';
-import { durationText, lossText } from './loss';
+import { briefLossText, durationText, lossText } from './loss';
 import { isDown, type Site } from './site';
 import { findCondition, type Tone, type Verdict } from './status';
 
@@ -22,6 +22,8 @@ export interface Forecast {
   refusal?: string;
   lossless: boolean;
   loss: string;
+  /** The same for a table of many groups. */
+  briefLoss: string;
   /** The expected downtime, if the group has been measured. */
   estimate?: string;
 }
@@ -31,6 +33,7 @@ export const blockedForecast = (group: Group, refusal: string): Forecast => ({
   refusal,
   lossless: false,
   loss: 'unknown',
+  briefLoss: 'unknown',
   vms: group.vms.map((name) => ({ name, outcome: 'Blocked' })),
 });
 
@@ -63,12 +66,14 @@ export function forecastOf(group: Group, dryRun: Failover): Forecast {
     return { name, outcome: passed ? 'Ready' : needsConfirmation ? 'NeedsConfirmation' : 'Blocked' };
   });
   const refusal = dryRun.failure ?? dryRun.message;
+  const leavesDisks = dryRun.vms.some((vm) => vm.forecast?.disksLeftBehind);
   return {
     group,
     vms,
     refusal: passed || needsConfirmation ? undefined : refusal,
-    lossless: dryRun.loss?.verdict === 'NoLoss',
+    lossless: dryRun.loss?.verdict === 'NoLoss' && !leavesDisks,
     loss: lossText(dryRun),
+    briefLoss: leavesDisks ? lossText(dryRun) : briefLossText(dryRun.loss),
     estimate: estimateOf(dryRun),
   };
 }
@@ -143,6 +148,23 @@ export function recoveriesOf(lost: Site, target: string, groups: Group[], failov
       recovered: recoveredVms(group, target, latest.get(group.id)),
     }))
     .sort((a, b) => a.group.priority - b.group.priority || a.group.id.localeCompare(b.group.id));
+}
+
+/** How long a finished failover stays on the page of a planned move. */
+const RECENT_MS = 3_600_000;
+
+/** The groups that a planned move of a whole site has yet to take, or has just taken. */
+export function movesOf(source: string, target: string, groups: Group[], now: number): Recovery[] {
+  return groups.flatMap((group) => {
+    const last = group.lastFailover;
+    const failover =
+      last?.type === 'Planned' && last.to === target && (isOpen(last) || now - (last.finishedAt ?? 0) < RECENT_MS)
+        ? last
+        : undefined;
+    return failover || group.activeSite === source
+      ? [{ group, failover, recovered: recoveredVms(group, target, failover) }]
+      : [];
+  });
 }
 
 export const missingVms = (recoveries: Recovery[]) =>

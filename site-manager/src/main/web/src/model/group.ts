@@ -1,6 +1,6 @@
 import { byName, parseTime, words } from '../lib/format';
 import { type Failover, isOpen } from './failover';
-import { type Finding, findingVerdict, subjectId } from './finding';
+import { type Finding, findingVerdict, hasLabel, subjectId } from './finding';
 import type { Risk } from './loss';
 import { type Availability, type GroupSummary, QUORUM, type Resource } from './resources';
 import { isDown, type Site, siteNamed } from './site';
@@ -14,6 +14,8 @@ export interface Group {
   vms: string[];
   /** Absent while no site owns the group. */
   activeSite?: string;
+  /** Its active site is down. */
+  isStranded?: boolean;
   /** The VMs that run and can write. Absent if nothing is known of any VM. */
   running?: number;
   unavailable: Record<string, Availability>;
@@ -45,15 +47,17 @@ const SITE_LOSS: Record<string, Verdict> = {
   ReadyForEmergency: { tone: 'success', label: 'Recoverable' },
   ConfirmationNeeded: { tone: 'info', label: 'Recoverable with confirmation' },
   DataAtRisk: { tone: 'warning', label: 'Data at risk' },
-  StandbyUnreachable: { tone: 'warning', label: 'Standby site unreachable' },
-  NotRecoverable: { tone: 'danger', label: 'Not recoverable' },
+  StandbyUnreachable: { tone: 'warning', label: 'No standby site' },
 };
 
 function siteLossOf({ conditions = {} }: GroupSummary, active?: Site): Verdict {
-  if (isDown(active)) return { tone: 'danger', label: 'Active site is down' };
+  // While the site is down, a risk has become an outage.
+  const failing = isDown(active) ? 'danger' : 'warning';
   if (conditions.ValidationFailed)
-    return { tone: 'danger', label: 'Validation failed', detail: conditions.ValidationFailed.message };
+    return { tone: failing, label: 'Validation failed', detail: conditions.ValidationFailed.message };
   const condition = conditions.ReadyForEmergency;
+  if (condition?.reason === 'NotRecoverable')
+    return { tone: failing, label: 'Not recoverable', detail: condition.message };
   return {
     ...(SITE_LOSS[condition?.reason ?? ''] ?? { tone: 'unknown', label: 'Unknown' }),
     detail: condition?.message,
@@ -70,7 +74,7 @@ function readinessOf(
   if (isDown(active)) return { tone: 'danger', label: 'Down' };
   const worst = findings.map(findingVerdict).at(0);
   const isResyncing = conditions?.Reprotecting?.reason === 'Syncing';
-  if (worst?.tone === 'danger')
+  if (worst && (worst.tone === 'danger' || (!ready && hasLabel(findings[0]))))
     return isResyncing && findings[0].reason === 'NoSecondReplica'
       ? { ...worst, label: 'Resyncing', detail: why }
       : worst;
@@ -169,6 +173,7 @@ export function groupsOf(
       name: copy.name,
       vms: object.vms.map((vm) => vm.slice(vm.indexOf('/') + 1)),
       activeSite: object.activeCluster,
+      isStranded: isDown(siteNamed(sites, object.activeCluster)),
       running: isKnown ? object.running : undefined,
       unavailable,
       findings: [...missed.filter(({ about }) => about && subjectId(about) === id), ...(object.findings ?? [])],

@@ -92,7 +92,7 @@ export function briefLossText(loss: Loss | undefined): string {
 interface Outcome {
   loss?: Loss;
   requestedAt: number;
-  vms: { state: string; forecast?: { outcome: string } }[];
+  vms: { state: string; forecast?: { outcome: string; disksLeftBehind?: string[] } }[];
 }
 
 /** A time on another day than that of the request has its date. A figure says nothing about VMs that are not recovered. */
@@ -102,7 +102,8 @@ export function lossText({ loss, requestedAt, vms }: Outcome): string {
     : '';
   if (!loss) return 'unknown';
   const measured = loss.lastContact ? ' (measured after the site returned)' : ' (measured at the source)';
-  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? measured : ''}`;
+  const disks = vms.flatMap((vm) => vm.forecast?.disksLeftBehind ?? []);
+  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? measured : ''}${disks.length ? `, but these disks stay behind: ${disks.join(', ')}` : ''}`;
 }
 
 const asLoss = ({ bytes, since, lastContact }: Risk): Loss => ({

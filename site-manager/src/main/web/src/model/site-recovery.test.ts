@@ -25,6 +25,7 @@ const forecast = (id: string, outcome: Outcome): Forecast => ({
   group: read(group('east', {}, id)).groups[0],
   vms: [{ name: 'a', outcome }],
   lossless: true,
+  briefLoss: 'none',
   loss: 'none',
 });
 

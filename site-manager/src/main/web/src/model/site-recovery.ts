@@ -1,6 +1,18 @@
-import type { Forecast, VmForecast } from './forecast';
-import { wouldStart } from './forecast';
+import { isOpen } from './failover';
+import {
+  type Forecast,
+  missingVms,
+  movesOf,
+  recoveriesOf,
+  type Recovery,
+  type VmForecast,
+  wouldStart,
+} from './forecast';
+import type { Group } from './group';
+import { durationText } from './loss';
 import { awaitsDecision, type Plan, type Run } from './plan';
+import { isDown, otherSite, type Site, siteNamed } from './site';
+import type { State } from './state';
 
 /** A plan's part in the recovery of a site. The control plane has assigned it its groups. */
 export interface FollowedPlan {
@@ -32,6 +44,19 @@ export function followedPlans(plans: Plan[], forecasts: Forecast[], type: string
 }
 
 export const forecastsOf = ({ stages }: FollowedPlan) => stages.flatMap((stage) => stage.forecasts);
+
+/** A plan starts its groups one stage after another, so its estimate replaces theirs. */
+export const planEstimates = (plans: FollowedPlan[]): Record<string, string | undefined> =>
+  Object.fromEntries(
+    plans.flatMap((one) => {
+      const seconds = one.plan.status.estimateSeconds;
+      const estimate =
+        seconds === undefined
+          ? undefined
+          : `${durationText(seconds)} with its plan, plus the shutdown${one.approvals.length ? ' and approvals' : ''}`;
+      return forecastsOf(one).map(({ group }) => [group.id, estimate]);
+    }),
+  );
 
 export const starts = (vm: VmForecast, confirmed: boolean) =>
   !vm.staysOff && (vm.outcome === 'Ready' || (confirmed && vm.outcome === 'NeedsConfirmation'));
@@ -82,3 +107,43 @@ export const queuedGroups = (runs: Run[]) =>
         [],
     ),
   );
+
+/** One deployment's part in moving everything off a site. */
+export interface Share {
+  source: Site;
+  target: Site;
+  recoveries: Recovery[];
+  runs: Run[];
+  queued: Set<string>;
+  /** The groups that nothing is moving yet. */
+  remaining: Group[];
+  missing: number;
+  isRunning: boolean;
+}
+
+/** Undefined unless the deployment sees the site as down in an emergency, and as up otherwise. */
+export function shareOf(state: State, site: string, emergency: boolean, now: number): Share | undefined {
+  const [source, target] = [siteNamed(state.sites, site), otherSite(state.sites, site)];
+  if (!source || !target || isDown(source) !== emergency) return undefined;
+  const recoveries = emergency
+    ? recoveriesOf(source, target.name, state.groups, state.failovers)
+    : movesOf(site, target.name, state.groups, now);
+  const runs = emergency
+    ? recoveringRuns(state.runs, target.name)
+    : openRuns(state.runs).filter(({ spec, status }) => (status.targetCluster ?? spec.targetCluster) === target.name);
+  const queued = queuedGroups(runs);
+  return {
+    source,
+    target,
+    recoveries,
+    runs,
+    queued,
+    remaining: recoveries
+      .filter(
+        ({ group, failover, recovered }) => !isOpen(failover) && !queued.has(group.id) && recovered < group.vms.length,
+      )
+      .map(({ group }) => group),
+    missing: missingVms(recoveries),
+    isRunning: runs.length > 0 || recoveries.some(({ failover }) => isOpen(failover)),
+  };
+}

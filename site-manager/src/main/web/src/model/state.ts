@@ -113,7 +113,7 @@ export function asStale(state: State): State {
     isStale: true,
     groups: [...groups.values()],
     sites: state.sites.map((site) =>
-      isDown(site) ? site : { ...site, status: 'Unknown', since: undefined, healthChecks: [] },
+      isDown(site) ? site : { ...site, status: 'Unknown', hasVmsDown: undefined, since: undefined, healthChecks: [] },
     ),
     plans: state.plans.map((plan) => ({ ...plan, readiness: doubted(plan.readiness) })),
     vms: state.vms.map((vm) => ({

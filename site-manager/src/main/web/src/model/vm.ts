@@ -116,7 +116,11 @@ export function vmsOf(
         : power
           ? { tone: 'neutral', label: words(power) }
           : UNKNOWN,
-      protection: group ? protectionOf(siteLoss, availabilityOf(group, name)) : 'Unprotected',
+      protection: group?.isStranded
+        ? 'At risk'
+        : group
+          ? protectionOf(siteLoss, availabilityOf(group, name))
+          : 'Unprotected',
       unprotectable: object.unprotectable ?? [],
       request: requested.get(id),
     };

@@ -26,6 +26,7 @@ import io.siterecovery.pgctl.group.ProtectCommand;
 import io.siterecovery.pgctl.group.RemoveCommand;
 import io.siterecovery.pgctl.group.SyncCommand;
 import io.siterecovery.pgctl.group.ValidateCommand;
+import io.siterecovery.pgctl.node.NodeCommand;
 import io.siterecovery.pgctl.output.JsonPath;
 import io.siterecovery.pgctl.output.OutputFormat;
 import io.siterecovery.pgctl.output.Printable;
@@ -77,6 +78,7 @@ public final class Pgctl implements Callable<Integer> {
     all.put("status", ShowStatusCommand::new);
     all.put("failover", FailoverCommand::new);
     all.put("failback", FailbackCommand::new);
+    all.put("node", NodeCommand::new);
     all.put("plan", PlanCommand::new);
     all.put("force-start", ForceStartCommand::new);
     all.put("unfreeze", UnfreezeCommand::new);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ResourceKind;
 import io.vertx.core.Future;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -145,4 +146,9 @@ public interface KubernetesApi {
    * @param namespace null: all namespaces
    */
   Watch follow(ResourceKind kind, @Nullable String namespace, Selector selector, Follower follower);
+
+  /** When the client's credential expires; empty if it does not say. */
+  default Optional<Instant> credentialExpiry() {
+    return Optional.empty();
+  }
 }

@@ -103,6 +103,12 @@ public enum Metric {
       "time since the Secret with the active kubeconfig was last modified",
       Label.TENANT,
       Label.SITE),
+  CREDENTIAL_EXPIRY(
+      "site_recovery_credential_expiry_seconds",
+      Kind.GAUGE,
+      "time until the token or certificate of the active kubeconfig expires; absent if it states no expiry",
+      Label.TENANT,
+      Label.SITE),
   CREDENTIAL_REJECTED(
       "site_recovery_credential_rejected",
       Kind.GAUGE,
@@ -201,6 +207,12 @@ public enum Metric {
       Label.TENANT,
       Label.SEVERITY,
       Label.FINDING),
+  NODE_DOWN_VMS(
+      "site_recovery_node_down_vms",
+      Kind.GAUGE,
+      "protected VMs that are down with a node; a series appears when its node first fails",
+      Label.TENANT,
+      Label.NODE),
   SITE_STATUS(
       "site_recovery_site_status",
       Kind.GAUGE,
@@ -295,7 +307,8 @@ public enum Metric {
         "SiteDown",
         "AgentsDown",
         "NoDrbd",
-        "Unknown");
+        "Unknown"),
+    NODE("the name of a node");
 
     /** Replaces a value that the label does not allow. */
     static final String OTHER = "other";

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,16 @@ public final class DataLossText {
     boolean partial =
         status.virtualMachines() != null
             && status.virtualMachines().stream().anyMatch(DataLossText::staysBehind);
-    return of(status.dataLoss(), status.startedAt(), partial);
+    List<String> disks =
+        status.virtualMachines() == null
+            ? List.of()
+            : status.virtualMachines().stream()
+                .flatMap(vm -> Stream.ofNullable(vm.forecast()))
+                .flatMap(forecast -> Stream.ofNullable(forecast.disksLeftBehind()))
+                .flatMap(List::stream)
+                .toList();
+    return of(status.dataLoss(), status.startedAt(), partial)
+        + (disks.isEmpty() ? "" : ", but these disks stay behind: " + String.join(", ", disks));
   }
 
   /** The loss of a dry run includes the VMs that only need confirmation. */

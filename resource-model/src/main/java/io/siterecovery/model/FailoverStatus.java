@@ -279,7 +279,17 @@ public record FailoverStatus(
                   + "it or it has run to completion.")
           @Nullable Boolean staysOff,
       @Schema(value = "Warning to review before confirming the failover.", maxLength = 1024)
-          @Nullable String warning) {
+          @Nullable String warning,
+      @Schema(
+              value = "PVCs that the VM uses now, and would start without.",
+              maxItems = 64,
+              maxLength = Names.SUBDOMAIN_LENGTH)
+          @Nullable List<String> disksLeftBehind) {
+
+    public Forecast(
+        String outcome, String from, @Nullable Boolean staysOff, @Nullable String warning) {
+      this(outcome, from, staysOff, warning, null);
+    }
 
     public static final String READY = "Ready";
     public static final String NEEDS_CONFIRMATION = "NeedsConfirmation";

@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
 public record Finding(
     @Schema(
             value =
-                "Critical: VMs are down, or could not be recovered. Warning: a risk. Info: advice.",
+                "Critical: VMs are down or may be, or data is being lost. Warning: a risk. Info: advice.",
             words = {Finding.CRITICAL, Finding.WARNING, Finding.INFO})
         String severity,
     @Schema(value = "Machine-readable reason, which pgctl explain describes.", maxLength = 128)
         String reason,
-    @Schema("The site, group, plan or run that the finding is about. Unset if it sums up several.")
+    @Schema(
+            "The site, node, group, plan or run that the finding is about. Unset if it sums up several.")
         @Nullable Subject about,
     @Schema("Time when the situation began, or was first observed.") @Nullable Instant since,
     @Schema(value = "The first of the affected VMs, groups or sites.", maxItems = MAX_SUBJECTS)
@@ -104,6 +105,10 @@ public record Finding(
       return new Subject("Site", null, name);
     }
 
+    public static Subject node(String name) {
+      return new Subject("Node", null, name);
+    }
+
     public static Subject group(String namespace, String name) {
       return new Subject("ProtectionGroup", namespace, name);
     }
@@ -124,7 +129,7 @@ public record Finding(
    */
   public record Action(
       @Schema(
-              value = "What to do with the site, group or run that the finding is about.",
+              value = "What to do with the site, node, group or run that the finding is about.",
               words = {
                 RECOVER_SITE,
                 FAIL_OVER,
@@ -137,16 +142,18 @@ public record Finding(
                 RUN_COMMANDS,
                 REPLACE_CREDENTIAL,
                 UNFREEZE,
-                EXPLAIN
+                EXPLAIN,
+                RECOVER_NODE,
+                REPLACE_NODE
               })
           String type,
       @Schema(
-              value = "The site to fail over to, or whose data a repair keeps.",
+              value = "The site at which to start the VMs, or whose data a repair keeps.",
               maxLength = Names.SUBDOMAIN_LENGTH)
           @Nullable String target,
       @Schema(
               value =
-                  "The Failover to watch, the step to approve, or the role of the site with the credential.",
+                  "The Failover to watch, the step to approve, the site of the node, or the role of the site with the credential.",
               maxLength = 256)
           @Nullable String name,
       @Schema("True for an emergency failover.") @Nullable Boolean emergency,
@@ -169,6 +176,8 @@ public record Finding(
     public static final String REPLACE_CREDENTIAL = "ReplaceCredential";
     public static final String UNFREEZE = "Unfreeze";
     public static final String EXPLAIN = "Explain";
+    public static final String RECOVER_NODE = "RecoverNode";
+    public static final String REPLACE_NODE = "ReplaceNode";
 
     public static Action of(String type) {
       return named(type, null);

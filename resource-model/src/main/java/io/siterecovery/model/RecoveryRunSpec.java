@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
             + " && (!has(self.testNamespace) || self.testNamespace == oldSelf.testNamespace)"
             + " && has(self.groups) == has(oldSelf.groups) && (!has(self.groups) || self.groups == oldSelf.groups)"
             + " && has(self.partial) == has(oldSelf.partial) && (!has(self.partial) || self.partial == oldSelf.partial)"
+            + " && has(self.keep) == has(oldSelf.keep) && (!has(self.keep) || self.keep == oldSelf.keep)"
             + " && self.type == oldSelf.type"
             + " && self.targetCluster == oldSelf.targetCluster"
             + " && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun",
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 @Rule(
     value = "!has(self.testNamespace) || self.type == 'test'",
     message = "testNamespace applies only to tests: remove it, or set type: test")
+@Rule(
+    value = "!has(self.keep) || self.type == 'test'",
+    message = "keep applies only to tests: remove it, or set type: test")
 public record RecoveryRunSpec(
     @Schema(
             value = "Name of the RecoveryPlan in this namespace.",
@@ -101,13 +105,47 @@ public record RecoveryRunSpec(
         @Nullable Boolean partial,
     @Schema(
             "Set to true so that the run never waits for a person. It skips approvals, goes on where a failure would pause it, and records both. Runs that it has already created for plans are not affected.")
-        @Nullable Boolean unattended) {
+        @Nullable Boolean unattended,
+    @Schema(
+            "Keeps the copies of a test that has run to its end for 24 hours, or until one of its TestFailovers is deleted.")
+        @Nullable Boolean keep) {
 
   public static final String PLANNED = "planned";
   public static final String EMERGENCY = "emergency";
   public static final String TEST = "test";
 
   private static final int MAX_STEP_NAME = 256;
+
+  public RecoveryRunSpec(
+      @Nullable String plan,
+      @Nullable AllGroups allGroups,
+      @Nullable String type,
+      String targetCluster,
+      @Nullable Boolean force,
+      @Nullable String reason,
+      @Nullable Boolean dryRun,
+      @Nullable Boolean cancel,
+      @Nullable Boolean release,
+      @Nullable String testNamespace,
+      @Nullable List<Group> groups,
+      @Nullable Boolean partial,
+      @Nullable Boolean unattended) {
+    this(
+        plan,
+        allGroups,
+        type,
+        targetCluster,
+        force,
+        reason,
+        dryRun,
+        cancel,
+        release,
+        testNamespace,
+        groups,
+        partial,
+        unattended,
+        null);
+  }
 
   public RecoveryRunSpec(
       @Nullable String plan,

@@ -36,6 +36,10 @@ public enum DeploymentRoute {
   DELETE("DELETE", "/objects/:kind/:name"),
   /** Stores the user's token for a workload cluster in the session. */
   SITE_LOGIN("POST", "/sites/:site/session"),
+  /**
+   * Gives a node that is not ready the out-of-service taint, with the user's token for its cluster.
+   */
+  OUT_OF_SERVICE("POST", "/sites/:site/nodes/:node/out-of-service"),
   ROTATE("POST", "/credentials"),
   REPLACE_SITE("POST", "/site-replacement"),
   CHANGE("PATCH", ""),

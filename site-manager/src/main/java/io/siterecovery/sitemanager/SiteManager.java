@@ -139,6 +139,7 @@ final class SiteManager extends VerticleBase {
             case PATCH -> objects::patch;
             case DELETE -> objects::delete;
             case SITE_LOGIN -> sites::logIn;
+            case OUT_OF_SERVICE -> new NodeRoutes(sites)::markOutOfService;
             case ROTATE -> onboarding::rotate;
             case REPLACE_SITE -> onboarding::replaceSite;
             case CHANGE -> onboarding::change;

@@ -1,4 +1,3 @@
-import { Progress } from '@patternfly/react-core';
 import { Link, useNavigate } from 'react-router';
 import { serverNow, useDeployments, useSession } from '../../api/queries';
 import type { Deployment } from '../../api/types';
@@ -13,10 +12,11 @@ import { View } from '../../components/View';
 import { useNow } from '../../feed/context';
 import { count, number, someOf } from '../../lib/format';
 import { pathsOf } from '../../lib/paths';
-import { outageOf } from '../../model/finding';
+import { outageOf, vmsDown } from '../../model/finding';
 import { SITE_STATUS } from '../../model/site';
 import { SEVERITY } from '../../model/status';
 import { LimitsDialog, RemoveDialog, SettingsDialog } from './dialogs';
+import { Outages } from './Outages';
 import { deploymentVerdict } from './phase';
 
 function SiteCell({ deployment, role }: { deployment: Deployment; role: 'primary' | 'dr' }) {
@@ -28,7 +28,10 @@ function SiteCell({ deployment, role }: { deployment: Deployment; role: 'primary
     <>
       {name}
       <Secondary>
-        <Status tone={tone} label={label} />
+        <Status
+          tone={tone === 'danger' && deployment.worstFinding?.severity === 'Warning' ? 'warning' : tone}
+          label={label}
+        />
       </Secondary>
     </>
   );
@@ -42,21 +45,15 @@ const usage = (title: string, key: 'groups' | 'virtualMachines'): Column<Deploym
   title,
   width: 15,
   sort: ({ use }) => use?.[key] ?? -1,
-  cell: ({ name, use, limits }) => {
+  cell: ({ use, limits }) => {
     const [used, limit] = [use?.[key], limits?.[key]];
     if (used === undefined) return <Subtle>Unknown</Subtle>;
     if (!limit) return number(used);
     return (
       <>
-        {number(used)} <Subtle>of {number(limit)}</Subtle>
-        <Progress
-          size="sm"
-          measureLocation="none"
-          aria-label={`${title} of ${name}`}
-          value={used}
-          max={limit}
-          variant={used >= limit ? 'warning' : undefined}
-        />
+        {' '}
+        {used >= limit ? <Status tone="warning" label={number(used)} /> : number(used)}
+        <Secondary>Limit: {number(limit)}</Secondary>
       </>
     );
   },
@@ -84,21 +81,16 @@ const COLUMNS: Column<Deployment>[] = [
   usage('Protected VMs', 'virtualMachines'),
 ];
 
-function Outages({ deployments }: { deployments: Deployment[] }) {
-  const outages = deployments.flatMap(({ name, sites = [] }) =>
-    sites.filter((site) => site.verdict === 'SiteDown').map((site) => ({ name, site: site.name })),
-  );
-  if (!outages.length) return null;
+function OutageNotice({ deployments }: { deployments: Deployment[] }) {
+  const down = deployments
+    .filter((one) => vmsDown(one.worstFinding))
+    .sort((a, b) => vmsDown(b.worstFinding) - vmsDown(a.worstFinding));
   return (
-    <Notice tone="danger" title={`A site is down in ${count(outages.length, 'deployment')}`} role="alert">
-      <div className="sr-columns sr-narrow">
-        {outages.map(({ name, site }) => (
-          <Link key={name + site} to={pathsOf(name).recover(site)}>
-            Recover {name} from {site}
-          </Link>
-        ))}
-      </div>
-    </Notice>
+    down.length > 0 && (
+      <Notice tone="danger" title={`VMs are down in ${count(down.length, 'deployment')}`} role="alert">
+        <Outages deployments={down} />
+      </Notice>
+    )
   );
 }
 
@@ -123,7 +115,7 @@ export function DeploymentsPage() {
       <Loaded query={query} what="the deployments">
         {({ items, continue: more }) => (
           <>
-            <Outages deployments={items} />
+            <OutageNotice deployments={items} />
             {more && (
               <Notice tone="info" title={`Only the first ${number(items.length)} deployments are listed`}>
                 To list all, run <code>pgctl deployment list</code>.

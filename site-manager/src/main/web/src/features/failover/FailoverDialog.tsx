@@ -9,23 +9,12 @@ import { count } from '../../lib/format';
 import { countOf } from '../../model/forecast';
 import type { Group } from '../../model/group';
 import { isDown, otherSite } from '../../model/site';
-import { BootGaps, PlanPreview, usePlans } from './PlanPreview';
+import { BootGaps } from './PlanPreview';
 import { Checking, PowerOffField, Preview } from './Preview';
 import { startAll, useFailoverRequest, useForecasts } from './requests';
 
-/** Previews a failover with dry runs, and starts it. If data may be lost, it requires a name and a reason. */
-export default function FailoverDialog({
-  groups,
-  target,
-  verb,
-  isWholeSite,
-}: {
-  groups: Group[];
-  target: string;
-  verb: string;
-  /** The groups are all that the other site has, so they follow their plans. */
-  isWholeSite?: boolean;
-}) {
+/** Previews a failover with dry runs, and starts it. If data may be lost, it requires a reason. */
+export default function FailoverDialog({ groups, target, verb }: { groups: Group[]; target: string; verb: string }) {
   const { state, paths } = useDeployment();
   const navigate = useNavigate();
   const { close } = useDialog();
@@ -37,20 +26,18 @@ export default function FailoverDialog({
   const [reason, setReason] = useState('');
   const options = { target, emergency, partial: allowsPartial && !emergency };
   const { forecasts, checkAgain, isConfirmed, setConfirmed } = useForecasts(groups, options);
-  const plans = usePlans(forecasts ?? [], options);
+
   const { vms, start, ...equivalent } = useFailoverRequest({
     ...options,
     forecasts: forecasts ?? [],
     isConfirmed,
     reason,
-    ...(isWholeSite && { allFrom: source.name, plans }),
   });
 
   const single = groups.length === 1 ? groups[0] : undefined;
   const unconfirmed = countOf(forecasts ?? [], 'NeedsConfirmation');
   const isRisky = emergency || options.partial || !!forecasts?.some((one) => !one.lossless && !one.refusal);
-  const offersPartial =
-    !emergency && !isWholeSite && !!single && single.vms.length > 1 && (allowsPartial || !!forecasts?.[0].refusal);
+  const offersPartial = !emergency && !!single && single.vms.length > 1 && (allowsPartial || !!forecasts?.[0].refusal);
   return (
     <ActionDialog
       title={`${verb} ${single?.name ?? count(groups.length, 'group')} to ${target}`}
@@ -58,7 +45,7 @@ export default function FailoverDialog({
       {...(vms ? equivalent : {})}
       isDanger={isRisky}
       isDisabled={!vms || (isRisky && !reason.trim())}
-      confirmWith={isRisky && vms + unconfirmed > 0 ? (single?.name ?? source.name) : undefined}
+
       submit={() => startAll(start)}
       onSuccess={() => {
         close();
@@ -95,7 +82,7 @@ export default function FailoverDialog({
       ) : (
         <Checking />
       )}
-      {forecasts && isWholeSite && <PlanPreview plans={plans} isConfirmed={isConfirmed} />}
+
       <BootGaps forecasts={forecasts ?? []} isConfirmed={isConfirmed} />
       {offersPartial && (
         <CheckField

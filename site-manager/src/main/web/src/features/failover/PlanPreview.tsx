@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import { Link } from 'react-router';
+import { useSession } from '../../api/queries';
 import { CheckField } from '../../components/fields';
 import { SimpleTable } from '../../components/SimpleTable';
 import { Notice } from '../../components/Status';
@@ -32,6 +33,7 @@ export function usePlans(forecasts: Forecast[], { emergency, target }: { emergen
 }
 
 function PlanTable({ followed }: { followed: FollowedPlan[] }) {
+  const { user } = useSession();
   const { paths } = useDeployment();
   const vms = (forecasts: Forecast[]) => countOf(forecasts, 'Ready') + countOf(forecasts, 'NeedsConfirmation');
   return (
@@ -69,7 +71,8 @@ function PlanTable({ followed }: { followed: FollowedPlan[] }) {
                 : `about ${durationText(status.estimateSeconds)}`}
               {approvals.map(({ step, users }) => (
                 <Secondary key={step}>
-                  Waits for the approval {step} by {users.join(' or ')}
+                  Waits for the approval {step} by {users.join(' or ')}{' '}
+                  {!users.includes(user) && ', which you cannot give'}
                 </Secondary>
               ))}
             </>

@@ -1,6 +1,6 @@
 import { AlertActionLink, Button, Label, LabelGroup, Spinner } from '@patternfly/react-core';
-import { useState } from 'react';
-import { CheckField } from '../../components/fields';
+import { type ReactNode, useState } from 'react';
+import { TextField } from '../../components/fields';
 import { SimpleTable } from '../../components/SimpleTable';
 import { Notice } from '../../components/Status';
 import { Message, Secondary } from '../../components/Text';
@@ -66,10 +66,13 @@ export function Preview({
   forecasts,
   showDowntime,
   checkAgain,
+  children,
 }: {
   forecasts: Forecast[];
   showDowntime: boolean;
   checkAgain: () => void;
+  /** Shown between the result and its list. */
+  children?: ReactNode;
 }) {
   const [showAll, setShowAll] = useState(false);
   const { tone, label } = headline(forecasts);
@@ -93,7 +96,8 @@ export function Preview({
       >
         {counts.length > 1 && `VMs: ${counts.map(([amount, text]) => `${number(amount)} ${text}`).join(', ')}. `}
         {lossy > 0 && `Recent writes of ${count(lossy, 'group')} may be lost.`}
-      </Notice>
+      </Notice>{' '}
+      {children}{' '}
       <SimpleTable
         label="Result of the dry run"
         rows={showAll ? rows : rows.slice(0, MAX_GROUPS)}
@@ -119,7 +123,11 @@ export function Preview({
                 },
               ]
             : []),
-          { title: 'Data loss', width: showDowntime ? 15 : 35, cell: ({ loss, refusal }) => (refusal ? '–' : loss) },
+          {
+            title: 'Data loss',
+            width: showDowntime ? 15 : 35,
+            cell: ({ loss, briefLoss, refusal }) => (refusal ? '–' : rows.length > 1 ? briefLoss : loss),
+          },
         ]}
       />
       {!showAll && rows.length > MAX_GROUPS && (
@@ -133,6 +141,7 @@ export function Preview({
   );
 }
 
+/** The only place where a failover asks for a name: nothing can verify this answer, and a wrong one corrupts data. */
 export function PowerOffField({
   source,
   vms,
@@ -144,15 +153,17 @@ export function PowerOffField({
   value: boolean;
   onChange: (value: boolean) => void;
 }) {
+  const [text, setText] = useState('');
+  // A new dry run has withdrawn the confirmation.
+  if (!value && text.trim() === source.name) setText('');
   return (
-    <CheckField
-      value={value}
-      onChange={onChange}
-      label={
-        isDown(source)
-          ? `I confirm that ${source.name} is powered off`
-          : `I confirm that the unreachable nodes of ${source.name} are powered off`
-      }
+    <TextField
+      value={text}
+      onChange={(next) => {
+        setText(next);
+        onChange(next.trim() === source.name);
+      }}
+      label={`Enter ${source.name} to confirm that ${isDown(source) ? 'it is' : 'its unreachable nodes are'} powered off`}
       help={`${vms ? `Required for ${count(vms, 'VM')}, because` : 'Required for VMs where'} DRBD cannot verify that they have stopped. If one still runs on ${source.name}, both sites write to its disks and the data diverges.`}
     />
   );

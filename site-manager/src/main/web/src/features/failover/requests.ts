@@ -73,11 +73,17 @@ function dryRuns(
   );
 }
 
-/** Dry-runs the groups, and again whenever the options or the status of a site change. There is no result while it runs. */
+/** Dry-runs the groups, and again whenever the options, their readiness or the status of a site change. There is no result while it runs. */
 export function useForecasts(groups: Group[], options: FailoverOptions) {
   const { name, connection, state } = useDeployment();
   const query = useQuery({
-    queryKey: ['forecasts', name, groups.map((group) => group.id), options, state.sites.map((site) => site.status)],
+    queryKey: [
+      'forecasts',
+      name,
+      groups.map((group) => [group.id, options.emergency || group.isReady]),
+      options,
+      state.sites.map((site) => site.status),
+    ],
     queryFn: ({ signal }) => dryRuns(connection, groups, options, signal),
     staleTime: Infinity,
     gcTime: 0,

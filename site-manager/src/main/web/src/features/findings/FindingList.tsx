@@ -5,12 +5,17 @@ import { parseTime } from '../../lib/format';
 import { type Finding, findingVerdict, subjectId } from '../../model/finding';
 import { useFindingAction } from './actions';
 
+/** The details of these say in plain words what comes next. */
+const SELF_EXPLAINING = ['HostLost', 'ReplicaNodeLost', 'OutOfService', 'SiteDown', 'Returning'];
+
 /** The details may use the terms of DRBD and the API, so they open on request. */
-function textOf({ message, details, action }: Finding): string {
+function textOf({ message, details, action, about }: Finding): string {
   const commands =
     action?.type === 'Unfreeze'
       ? ['Run pgctl unfreeze.']
-      : (action?.commands ?? []).map(({ node, command }) => (node ? `On ${node}: ${command}` : command));
+      : action?.type === 'ReplaceNode'
+        ? [`If it will never return, run: pgctl node replace ${about?.name}`]
+        : (action?.commands ?? []).map(({ node, command }) => (node ? `On ${node}: ${command}` : command));
   return [message, ...details, ...commands].join('\n');
 }
 
@@ -31,7 +36,10 @@ export function FindingList({ findings }: { findings: Finding[] }) {
             <StatusIcon tone={findingVerdict(finding).tone} />
             <div>
               <span className="pf-v6-screen-reader">{severity}: </span>
-              <Message text={textOf(finding)} />
+              <Message
+                text={textOf(finding)}
+                isExpanded={SELF_EXPLAINING.includes(reason) && (severity !== 'Critical' || reason === 'HostLost')}
+              />
               {(action || severity === 'Critical') && (
                 <div className="sr-row">
                   {action && (

@@ -39,6 +39,10 @@ export function useFindingAction() {
     switch (action?.type) {
       case 'RecoverSite':
         return about && go('Recover', paths.recover(about.name));
+      case 'RecoverNode': {
+        const site = siteNamed(state.sites, action.name);
+        return about && site && siteActions.recoverNode(about.name, site);
+      }
       case 'FailOver':
         return group && (action.emergency ? groupActions.failOver(group) : groupActions.recover(group));
       case 'FailBack':

@@ -43,9 +43,14 @@ function GroupWizard({
   const namespaces = [...new Set(state.vms.map((vm) => vm.namespace))].sort(byName);
   const [name, setName] = useState(group?.name ?? '');
   const [namespace, setNamespace] = useState(group?.namespace ?? preselection?.namespace ?? namespaces[0]);
-  const [spec, setSpec] = useState<GroupSpec>(
-    stored?.object.spec ?? { virtualMachines: preselection?.vms.map((vm) => ({ name: vm, namespace })) ?? [] },
-  );
+  const [spec, setSpec] = useState<GroupSpec>(() => {
+    const before = stored?.object.spec ?? { virtualMachines: [] };
+    const listed = before.virtualMachines ?? [];
+    const added = preselection?.vms.filter((vm) => listed.every((member) => member.name !== vm)) ?? [];
+    return added.length
+      ? { ...before, virtualMachines: [...listed, ...added.map((vm) => ({ name: vm, namespace }))] }
+      : before;
+  });
   const [prefersSite, setPrefersSite] = useState(false);
 
   const members = spec.virtualMachines ?? [];
@@ -271,11 +276,12 @@ export function CreateGroupPage() {
 
 function EditGroup({ group }: { group: Group }) {
   const { query, details } = useGroupDetails(group);
+  const preselection: Preselection | undefined = useLocation().state ?? undefined;
   // The edit is based on the first version, so that a change by someone else is a conflict and is not overwritten.
   const [base, setBase] = useState<StoredGroup>();
   if (details && !base) setBase(details.editable);
   return base ? (
-    <GroupWizard group={group} stored={base} />
+    <GroupWizard group={group} stored={base} preselection={preselection} />
   ) : (
     <Loaded query={query} what="the group">
       {() => <Loading />}

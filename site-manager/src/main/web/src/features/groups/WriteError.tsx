@@ -28,7 +28,7 @@ function SiteLogin({ site, onSuccess }: { site: string; onSuccess: () => void })
           value={token}
           onChange={setToken}
           error={login.error?.message}
-          help={`The group is stored on ${site}, which checks your own permissions. The token is kept until you log out, and is sent only to that cluster.`}
+          help={`${site} checks your own permissions for this change. The token is kept until you log out, and is sent only to that cluster.`}
         />
         <div>
           <Button variant="secondary" isDisabled={!token.trim() || login.isPending} type="submit">
@@ -40,7 +40,7 @@ function SiteLogin({ site, onSuccess }: { site: string; onSuccess: () => void })
   );
 }
 
-/** Why a group could not be written, and how to go on. */
+/** Why an object could not be written, and how to go on. */
 export function WriteError({
   error,
   site,

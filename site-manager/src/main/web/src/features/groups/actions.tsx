@@ -26,7 +26,6 @@ export function useGroupActions() {
     target: Site | undefined,
     groups: Group[],
     verb = target?.role === 'primary' ? 'Fail back' : 'Fail over',
-    isWholeSite = false,
   ): Action => ({
     label: target ? `${verb} to ${target.name}` : verb,
     unavailable:
@@ -38,7 +37,7 @@ export function useGroupActions() {
           : !groups.length
             ? `No groups are active on ${otherSite(sites, target.name)?.name}.`
             : undefined),
-    run: () => open(<FailoverDialog groups={groups} target={target!.name} verb={verb} isWholeSite={isWholeSite} />),
+    run: () => open(<FailoverDialog groups={groups} target={target!.name} verb={verb} />),
   });
   const unlessBusy = (group: Group, action: Action): Action =>
     isBusy(group) ? { ...action, unavailable: BUSY } : action;

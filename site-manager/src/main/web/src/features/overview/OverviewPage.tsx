@@ -12,6 +12,7 @@ import { failoverVerdict, isOpen } from '../../model/failover';
 import { isRecoverable } from '../../model/group';
 import { plotted, riskOfAll } from '../../model/loss';
 import { runTitle } from '../../model/plan';
+import { isDown } from '../../model/site';
 import type { Tone, Verdict } from '../../model/status';
 import { PROTECTIONS } from '../../model/vm';
 import { FindingList } from '../findings/FindingList';
@@ -60,9 +61,12 @@ function VmsPanel() {
 
 function ReadinessPanel() {
   const {
-    state: { groups },
+    state: { groups: all, sites },
     paths,
   } = useDeployment();
+  // While a site is down, the only question is what can be recovered from it.
+  const lost = sites.find(isDown);
+  const groups = lost ? all.filter((group) => group.activeSite === lost.name) : all;
   const bar = (title: string, ready: number) => (
     <Progress
       size="sm"
@@ -75,14 +79,20 @@ function ReadinessPanel() {
     />
   );
   return (
-    <Panel title="Group readiness" actions={groups.length > 0 && <Link to={paths.groups}>View groups</Link>}>
+    <Panel title="Group readiness" actions={all.length > 0 && <Link to={paths.groups}>View groups</Link>}>
       {groups.length ? (
         <>
-          {bar('Ready for a planned failover', groups.filter((group) => group.isReady).length)}
-          {bar('Ready for a site loss', groups.filter((group) => isRecoverable(group.siteLoss)).length)}
+          {!lost && bar('Ready for a planned failover', groups.filter((group) => group.isReady).length)}{' '}
+          {bar(
+            lost ? `Recoverable from ${lost.name}` : 'Ready for a site loss',
+            groups.filter((group) => isRecoverable(group.siteLoss)).length,
+          )}
         </>
+      ) : lost && all.length ? (
+        <Subtle>No group is left on {lost.name}. Groups can fail over again once it has returned.</Subtle>
       ) : (
         <div>
+          {' '}
           <Subtle>No VMs are protected yet.</Subtle> <Link to={paths.newGroup}>Create a protection group</Link>
         </div>
       )}

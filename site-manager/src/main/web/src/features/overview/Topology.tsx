@@ -5,13 +5,14 @@ import { Secondary, Subtle } from '../../components/Text';
 import { FeedContext, useDeployment } from '../../feed/context';
 import { count, number } from '../../lib/format';
 import { briefRiskText, riskOfAll } from '../../model/loss';
-import { isDown, ROLES, type Site, SITE_STATUS } from '../../model/site';
+import { isDown, ROLES, type Site, siteVerdict } from '../../model/site';
 import type { State } from '../../model/state';
 import type { Verdict } from '../../model/status';
 
+const INTERRUPTED: Verdict = { tone: 'warning', label: 'Replication interrupted' };
+
 function replication({ sites, groups }: State): Verdict {
-  if (sites.some((site) => isDown(site) || site.status === 'LinkDown'))
-    return { tone: 'danger', label: 'Replication interrupted' };
+  if (sites.some((site) => isDown(site) || site.status === 'LinkDown')) return INTERRUPTED;
   if (!groups.length) return { tone: 'neutral', label: 'No groups to replicate' };
   const degraded = groups.filter((group) => group.replicationHealth === 'Degraded').length;
   if (degraded) return { tone: 'warning', label: `${count(degraded, 'group')} degraded` };
@@ -31,12 +32,12 @@ function SiteBox({ site }: { site: Site }) {
       ? 'state unknown'
       : tally.map(({ label, amount }) => `${number(amount)} ${label.toLowerCase()}`).join(', ');
   return (
-    <div className={`sr-site sr-${SITE_STATUS[site.status].tone}`}>
+    <div className={`sr-site sr-${siteVerdict(site).tone}`}>
       <div className="sr-spread">
         <span className="sr-site-name sr-wrap">
           <ClusterIcon /> {site.name}
         </span>
-        <Status {...SITE_STATUS[site.status]} />
+        <Status {...siteVerdict(site)} />
       </div>
       <Secondary>{ROLES[site.role]}</Secondary>
       <div>
@@ -59,7 +60,7 @@ export function Topology() {
   const [primary, dr] = state.sites;
   const link = replication(state);
   const sendsFrom = (site: Site) =>
-    link.tone !== 'danger' && link.tone !== 'unknown' && state.groups.some((group) => group.activeSite === site.name);
+    link !== INTERRUPTED && link.tone !== 'unknown' && state.groups.some((group) => group.activeSite === site.name);
   const direction = [
     sendsFrom(primary) && `from ${primary.name} to ${dr.name}`,
     sendsFrom(dr) && `from ${dr.name} to ${primary.name}`,
@@ -85,11 +86,13 @@ export function Topology() {
           aria-label={direction ? `Replicating ${direction}` : link.label}
         />
         <Secondary>
-          {link.tone === 'unknown'
-            ? 'Lag: unknown'
-            : state.groups.length
-              ? `Lag: ${briefRiskText(riskOfAll(state.groups.map((group) => group.dataAtRisk)), connection.now())}`
-              : 'Lag: not measured'}
+          {link === INTERRUPTED
+            ? 'New writes have one copy'
+            : link.tone === 'unknown'
+              ? 'Lag: unknown'
+              : state.groups.length
+                ? `Lag: ${briefRiskText(riskOfAll(state.groups.map((group) => group.dataAtRisk)), connection.now())}`
+                : 'Lag: not measured'}
         </Secondary>
       </div>
       <SiteBox site={dr} />

@@ -8,14 +8,14 @@ import { useSession } from '../../api/queries';
 import type { Spec } from '../../api/types';
 import { ActionDialog } from '../../components/ActionDialog';
 import { useDialog } from '../../components/dialogs';
-import { RadioField, ReasonField, SelectField } from '../../components/fields';
+import { CheckField, RadioField, ReasonField, SelectField } from '../../components/fields';
 import { ErrorNotice, Notice } from '../../components/Status';
 import { Message } from '../../components/Text';
 import { useDeployment } from '../../feed/context';
-import { count, duration } from '../../lib/format';
+import { count, duration, someOf } from '../../lib/format';
 import { command } from '../../lib/shell';
 import { countOf, forecastOf } from '../../model/forecast';
-import { groupsByStage, type Plan } from '../../model/plan';
+import { allSteps, groupsByStage, type Plan } from '../../model/plan';
 import { isDown, otherSite } from '../../model/site';
 import type { State } from '../../model/state';
 import { Checking, PowerOffField, Preview } from '../failover/Preview';
@@ -50,6 +50,7 @@ function useRunRequest(plan: Plan, spec: Spec<'RecoveryRun'>) {
       to: spec.targetCluster,
       emergency: spec.type === 'emergency',
       force: spec.force,
+      keep: spec.keep,
       reason: spec.reason,
     }),
     submit: () =>
@@ -125,7 +126,7 @@ export function RunDialog({ plan }: { plan: Plan }) {
       submitLabel="Run plan"
       isDanger={isEmergency}
       isDisabled={!canRun || (isEmergency && !reason.trim())}
-      confirmWith={isEmergency ? plan.name : undefined}
+
       {...request}
     >
       <SelectField
@@ -196,10 +197,15 @@ export function TestPlanDialog({ plan }: { plan: Plan }) {
   const { state } = useDeployment();
   const [target] = useState(() => defaultTarget(plan, state));
   const [reason, setReason] = useState('');
+  const [keep, setKeep] = useState(false);
+  const skipped = allSteps(plan.spec)
+    .filter((step) => step.approval && !step.when?.types?.includes('test'))
+    .map((step) => step.name);
   const request = useRunRequest(plan, {
     plan: plan.name,
     type: 'test',
     targetCluster: target,
+    keep: keep || undefined,
     reason: reason.trim() || undefined,
   });
   return (
@@ -208,6 +214,17 @@ export function TestPlanDialog({ plan }: { plan: Plan }) {
         Copies of {count(groupsOf(plan, state).length, 'group')} start in an isolated namespace on {target}, stage by
         stage, and are then removed. Production keeps running, but its writes pause briefly for the snapshots.
       </Content>
+      {skipped.length > 0 && (
+        <Notice tone="info" title={`The test skips ${count(skipped.length, 'approval')}: ${someOf(skipped)}`}>
+          To include one, add test to the types of run that it applies to.
+        </Notice>
+      )}
+      <CheckField
+        label="Keep the test VMs"
+        help="You can inspect them for 24 hours, or until you clean up the test."
+        value={keep}
+        onChange={setKeep}
+      />
       <ReasonField value={reason} onChange={setReason} />
     </ActionDialog>
   );

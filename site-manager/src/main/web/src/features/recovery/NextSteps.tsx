@@ -1,20 +1,25 @@
 import { ActionButton } from '../../components/Actions';
 import { Secondary } from '../../components/Text';
 import { Panel } from '../../components/View';
-import { useDeployment } from '../../feed/context';
+
 import type { Site } from '../../model/site';
 import { ReportButton } from '../plans/ReportButton';
 import { useSiteActions } from '../sites/actions';
+import { InPart, type Part } from './parts';
 
-export function NextSteps({ lost }: { lost: Site }) {
-  const { state } = useDeployment();
+export function NextSteps({ lost, parts }: { lost: Site; parts: Part[] }) {
   const actions = useSiteActions();
-  const run = state.runs.find(
-    (one) =>
-      one.spec.type === 'emergency' &&
-      !(one.spec.plan && one.spec.groups) &&
-      one.status.targetCluster !== lost.name &&
-      Date.parse(one.status.finishedAt ?? '') >= (lost.since ?? 0),
+  const reports = parts.flatMap((part) =>
+    part.state.runs
+      .filter(
+        (one) =>
+          one.spec.type === 'emergency' &&
+          !(one.spec.plan && one.spec.groups) &&
+          one.status.targetCluster !== part.source.name &&
+          Date.parse(one.status.finishedAt ?? '') >= (part.source.since ?? 0),
+      )
+      .slice(0, 1)
+      .map((run) => ({ part, run })),
   );
   return (
     <Panel title="Next steps">
@@ -33,15 +38,19 @@ export function NextSteps({ lost }: { lost: Site }) {
           </div>
           <ActionButton action={actions.replace(lost)} />
         </li>
-        {run && (
-          <li className="sr-spread">
+        {reports.map(({ part, run }) => (
+          <li key={part.name} className="sr-spread">
+            {' '}
             <div>
-              Keep the report for your records.
+              {' '}
+              Keep the report of {part.name} for your records.
               <Secondary>It lists the confirmations, the data loss and the recovery time.</Secondary>
             </div>
-            <ReportButton run={run} />
+            <InPart part={part}>
+              <ReportButton run={run} />
+            </InPart>{' '}
           </li>
-        )}
+        ))}
       </ul>
     </Panel>
   );

@@ -1,78 +1,196 @@
 import { Button, Form } from '@patternfly/react-core';
-import { useState } from 'react';
-import { Link } from 'react-router';
+import { type Ref, useCallback, useEffect, useImperativeHandle, useRef, useState } from 'react';
+import { useDeploymentSettings } from '../../api/queries';
 import { Equivalent } from '../../components/Equivalent';
-import { ReasonField, TextField } from '../../components/fields';
-import { Secondary } from '../../components/Text';
-import { useDeployment } from '../../feed/context';
+import { CheckField, ReasonField } from '../../components/fields';
+import { Notice } from '../../components/Status';
+import { useDenial } from '../../feed/context';
 import { count } from '../../lib/format';
-import { countOf } from '../../model/forecast';
-import type { Group } from '../../model/group';
+import { countOf, type Forecast, wouldStart } from '../../model/forecast';
 import type { Site } from '../../model/site';
+import { planEstimates } from '../../model/site-recovery';
 import { BootGaps, PlanPreview, usePlans } from '../failover/PlanPreview';
 import { Checking, PowerOffField, Preview } from '../failover/Preview';
 import { useFailoverRequest, useForecasts } from '../failover/requests';
+import { InPart, type Part } from './parts';
 
-/** The preview and the one confirmation for all groups that remain at a lost site. */
-export function RecoveryForm({
-  lost,
-  target,
-  groups,
-  onSubmit,
+interface Controls {
+  start: () => Promise<string[]>;
+  checkAgain: () => void;
+}
+
+/** The dry runs and the request of one deployment. The form shows the results of all, and starts all. */
+function DeploymentRequest({
+  part,
+  emergency,
+  isConfirmed,
+  reason,
+  onResult,
+  ref,
 }: {
-  lost: Site;
-  target: string;
-  groups: Group[];
-  onSubmit: (start: () => Promise<string[]>) => void;
+  part: Part;
+  emergency: boolean;
+  isConfirmed: boolean;
+  reason: string;
+  onResult: (deployment: string, forecasts?: Forecast[]) => void;
+  ref: Ref<Controls>;
 }) {
-  const { paths } = useDeployment();
-  const [reason, setReason] = useState('');
-  const [entered, setEntered] = useState('');
-  const options = { target, emergency: true };
-  const { forecasts, checkAgain, isConfirmed, setConfirmed } = useForecasts(groups, options);
+  const { name } = part;
+  const isChecked = !useDeploymentSettings(name).isPending;
+  const denial = useDenial()('order');
+  const options = { target: part.target.name, emergency };
+  const { forecasts, checkAgain } = useForecasts(denial ? [] : part.remaining, options);
   const plans = usePlans(forecasts ?? [], options);
   const { vms, start, ...equivalent } = useFailoverRequest({
     ...options,
     forecasts: forecasts ?? [],
     isConfirmed,
     reason,
-    allFrom: lost.name,
+    allFrom: part.source.name,
     plans,
   });
-  if (!forecasts) return <Checking />;
+  useImperativeHandle(ref, () => ({ start, checkAgain }));
+  // As text, so that only a change of an estimate counts as a new result.
+  const estimates = JSON.stringify(Object.entries(planEstimates(plans.followed)));
+  useEffect(() => {
+    const ofPlans = new Map<string, string | null>(JSON.parse(estimates));
+    onResult(
+      name,
+      isChecked
+        ? forecasts?.map((one) =>
+            ofPlans.has(one.group.id) ? { ...one, estimate: ofPlans.get(one.group.id) ?? undefined } : one,
+          )
+        : undefined,
+    );
+  }, [onResult, name, isChecked, forecasts, estimates]);
+
+  if (denial)
+    return (
+      isChecked && (
+        <Notice
+          tone="warning"
+          title={`${count(part.remaining.length, 'group')} of ${name} ${part.remaining.length === 1 ? 'is' : 'are'} not included`}
+        >
+          {denial}
+        </Notice>
+      )
+    );
+  return (
+    forecasts && (
+      <>
+        <PlanPreview plans={plans} isConfirmed={isConfirmed} />
+        <BootGaps forecasts={forecasts} isConfirmed={isConfirmed} />
+        {vms > 0 && <Equivalent {...equivalent} subject={name} />}
+      </>
+    )
+  );
+}
+
+/** One preview, one confirmation and one button for the groups that remain at a site, in all deployments. */
+export function RecoveryForm({
+  source,
+  parts,
+  emergency,
+  label,
+  onSubmit,
+}: {
+  source: Site;
+  parts: Part[];
+  emergency: boolean;
+  label: (vms: string) => string;
+  onSubmit: (start: () => Promise<string[]>) => void;
+}) {
+  const [reason, setReason] = useState('');
+  const [excluded, setExcluded] = useState<string[]>([]);
+  const [results, setResults] = useState<ReadonlyMap<string, Forecast[] | undefined>>(new Map());
+  const onResult = useCallback(
+    (name: string, forecasts?: Forecast[]) => setResults((all) => new Map(all).set(name, forecasts)),
+    [],
+  );
+  // A confirmation applies only to the results that the user saw.
+  const [confirmedFor, setConfirmedFor] = useState<typeof results>();
+  const isConfirmed = confirmedFor === results;
+  const controls = useRef(new Map<string, Controls | null>());
+
+  const included = parts.filter((part) => !excluded.includes(part.name));
+  const forecasts = included.flatMap((part) => results.get(part.name) ?? []);
   const unconfirmed = countOf(forecasts, 'NeedsConfirmation');
-  const skipped = isConfirmed ? 0 : unconfirmed;
+  const vms = countOf(forecasts, 'Ready') + (isConfirmed ? unconfirmed : 0);
+  const submit = () => {
+    const starts = included
+      .filter((part) => results.get(part.name)?.some((one) => wouldStart(one, isConfirmed)))
+      .flatMap((part) => controls.current.get(part.name)?.start ?? []);
+    // One deployment's error must not hide another's.
+    onSubmit(async () =>
+      (await Promise.all(starts.map((start) => start().catch((error: Error) => [error.message])))).flat(),
+    );
+  };
+
   return (
     <>
-      <Preview forecasts={forecasts} showDowntime={false} checkAgain={checkAgain} />
-      <PlanPreview plans={plans} isConfirmed={isConfirmed} />
-      <BootGaps forecasts={forecasts} isConfirmed={isConfirmed} />
-      {vms + unconfirmed > 0 && (
-        <Form onSubmit={(event) => event.preventDefault()}>
-          {unconfirmed > 0 && (
-            <PowerOffField source={lost} vms={unconfirmed} value={isConfirmed} onChange={setConfirmed} />
-          )}
-          <div className="sr-columns sr-narrow">
-            <ReasonField value={reason} onChange={setReason} isRequired />
-            <TextField label={`Enter ${lost.name} to confirm`} value={entered} onChange={setEntered} isRequired />
-          </div>
-          <div className="sr-row">
-            <Button
-              variant="danger"
-              isDisabled={!vms || !reason.trim() || entered.trim() !== lost.name}
-              onClick={() => onSubmit(start)}
-            >
-              Recover {count(vms, 'VM')} on {target}
-            </Button>
-            {skipped > 0 && <span>{count(skipped, 'VM')} will not be recovered without your confirmation.</span>}
-          </div>
-          <Equivalent {...equivalent} />
-        </Form>
+      {included.some((part) => !results.get(part.name)) ? (
+        <Checking />
+      ) : (
+        forecasts.length > 0 && (
+          <Preview
+            forecasts={forecasts}
+            showDowntime={!emergency}
+            checkAgain={() => controls.current.forEach((one) => one?.checkAgain())}
+          >
+            {vms + unconfirmed > 0 && (
+              <Form onSubmit={(event) => event.preventDefault()}>
+                <div className="sr-columns sr-narrow">
+                  {unconfirmed > 0 && (
+                    <PowerOffField
+                      source={source}
+                      vms={unconfirmed}
+                      value={isConfirmed}
+                      onChange={(value) => setConfirmedFor(value ? results : undefined)}
+                    />
+                  )}
+                  <ReasonField value={reason} onChange={setReason} isRequired={emergency} />
+                </div>
+                <div className="sr-row">
+                  <Button
+                    variant={emergency ? 'danger' : 'primary'}
+                    isDisabled={!vms || (emergency && !reason.trim())}
+                    onClick={submit}
+                  >
+                    {label(count(vms, 'VM'))}
+                  </Button>
+                  {!isConfirmed && unconfirmed > 0 && (
+                    <span>{count(unconfirmed, 'VM')} will not be recovered without your confirmation.</span>
+                  )}
+                </div>
+              </Form>
+            )}
+          </Preview>
+        )
       )}
-      <Secondary>
-        {plans.followed.length ? 'Groups without a plan start alongside' : 'All groups start at once'}, by priority. You
-        can also fail over <Link to={`${paths.groups}?site=${lost.name}`}>selected groups</Link>.
-      </Secondary>
+      {parts.length > 1 && (
+        <div className="sr-row">
+          {parts.map(({ name }) => (
+            <CheckField
+              key={name}
+              label={`Include deployment ${name}`}
+              value={!excluded.includes(name)}
+              onChange={(value) => setExcluded(value ? excluded.filter((one) => one !== name) : [...excluded, name])}
+            />
+          ))}
+        </div>
+      )}
+      {included.map((part) => (
+        <InPart key={part.name} part={part}>
+          <DeploymentRequest
+            part={part}
+            emergency={emergency}
+            isConfirmed={isConfirmed}
+            reason={reason}
+            onResult={onResult}
+            ref={(one) => void controls.current.set(part.name, one)}
+          />
+        </InPart>
+      ))}
     </>
   );
 }

@@ -1,215 +1,87 @@
-import { Button, Progress, ProgressStep, ProgressStepper } from '@patternfly/react-core';
+import { Button } from '@patternfly/react-core';
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { Link, useParams } from 'react-router';
-import { SimpleTable } from '../../components/SimpleTable';
-import { Empty } from '../../components/States';
-import { ErrorNotice, Notice, Status } from '../../components/Status';
-import { Elapsed, GroupLink, Message, NONE, Secondary, Time } from '../../components/Text';
+import { ActionButton } from '../../components/Actions';
+import { Empty, Loading } from '../../components/States';
+import { ErrorNotice, Notice } from '../../components/Status';
+import { Elapsed, Message } from '../../components/Text';
 import { NotFound, Panel, View } from '../../components/View';
-import { useDenial, useDeployment } from '../../feed/context';
-import { count, number, someOf, sum } from '../../lib/format';
-import { failoverVerdict, isOpen } from '../../model/failover';
-import { missingVms, recoveriesOf, type Recovery } from '../../model/forecast';
-import { lossText } from '../../model/loss';
-import type { Run } from '../../model/plan';
+import { useDeployment } from '../../feed/context';
+import { count, someOf, sum } from '../../lib/format';
 import { isDown, otherSite, type Site, SITE_STATUS, siteNamed } from '../../model/site';
-import { queuedGroups, recoveringRuns } from '../../model/site-recovery';
-import type { Verdict } from '../../model/status';
 import { startAll } from '../failover/requests';
 import { ManualCommands } from '../operations/ManualCommands';
 import { Decisions } from '../plans/Decisions';
+import { useSiteActions } from '../sites/actions';
 import { NextSteps } from './NextSteps';
+import { InPart, useParts } from './parts';
 import { RecoveryForm } from './RecoveryForm';
+import { RecoveryProgress } from './RecoveryProgress';
 
-function outcome(recoveries: Recovery[], target: string, runs: Run[]): Verdict {
-  const all = sum(recoveries, ({ group }) => group.vms.length);
-  const missing = missingVms(recoveries);
-  const recovered = `${number(all - missing)} of ${count(all, 'protected VM')} recovered on ${target}`;
-  if (runs.length || recoveries.some(({ failover }) => isOpen(failover)))
-    return { tone: 'progress', label: `${recovered} so far` };
-  if (missing)
-    return {
-      tone: missing < all ? 'warning' : 'danger',
-      label: `${count(missing, 'VM')} not recovered`,
-      detail: `${recovered}.`,
-    };
-  const lossy = recoveries.filter(({ failover }) => failover?.loss?.verdict !== 'NoLoss').length;
-  return lossy
-    ? {
-        tone: 'warning',
-        label: `${recovered}, but data may be lost`,
-        detail: `Recent writes of ${count(lossy, 'group')} may be missing. Check the applications.`,
-      }
-    : { tone: 'success', label: recovered, detail: 'No data was lost.' };
-}
+const wordsFor = (target: Site, emergency: boolean) =>
+  emergency
+    ? { verb: 'Recover', done: 'recovered', place: `on ${target.name}` }
+    : target.role === 'primary'
+      ? { verb: 'Fail back', done: 'failed back', place: `to ${target.name}` }
+      : { verb: 'Fail over', done: 'failed over', place: `to ${target.name}` };
 
-function RecoveryProgress({ recoveries, target, runs }: { recoveries: Recovery[]; target: string; runs: Run[] }) {
-  const { paths } = useDeployment();
-  const { tone, label, detail } = outcome(recoveries, target, runs);
-  const queued = queuedGroups(runs);
-  const all = sum(recoveries, ({ group }) => group.vms.length);
-  const isComplete = ({ group, recovered }: Recovery) => Number(recovered === group.vms.length);
-  return (
-    <Panel title={tone === 'progress' ? 'Progress' : 'Result'}>
-      <Notice tone={tone} title={label} isLiveRegion>
-        {detail}
-      </Notice>
-      {tone === 'progress' && (
-        <Progress
-          aria-label="Recovered VMs"
-          size="sm"
-          measureLocation="none"
-          value={all - missingVms(recoveries)}
-          max={all}
-        />
-      )}
-      {runs.map((run) => (
-        <Decisions key={run.name} run={run} />
-      ))}
-      {runs
-        .filter((run) => run.spec.plan && run.status.phase !== 'Waiting')
-        .map((run) => (
-          <Secondary key={run.name}>
-            <Link to={paths.run(run.name)}>Plan {run.spec.plan}</Link>:{' '}
-            <Message text={run.status.message ?? 'starting'} />
-          </Secondary>
-        ))}
-      <ManualCommands />
-      <SimpleTable
-        label="Groups"
-        rows={[...recoveries].sort((a, b) => isComplete(a) - isComplete(b))}
-        rowKey={({ group }) => group.id}
-        columns={[
-          { title: 'Group', cell: ({ group }) => <GroupLink id={group.id} /> },
-          {
-            title: 'Recovered',
-            cell: ({ group, recovered }) => (
-              <span className="sr-nowrap">
-                {recovered} of {count(group.vms.length, 'VM')}
-              </span>
-            ),
-          },
-          {
-            title: 'Status',
-            cell: ({ group, failover }) =>
-              failover ? (
-                <>
-                  <Status {...failoverVerdict(failover)} />
-                  {failover.state === 'failed' && (
-                    <Secondary>
-                      <Message text={failover.message} />
-                    </Secondary>
-                  )}
-                </>
-              ) : (
-                <Status tone="neutral" label={queued.has(group.id) ? 'Waiting for its stage' : 'Not started'} />
-              ),
-          },
-          {
-            title: 'Data loss',
-            width: 25,
-            cell: ({ failover }) => (failover?.loss && failover.state !== 'failed' ? lossText(failover) : NONE),
-          },
-          {
-            title: 'Failover',
-            cell: ({ group, failover }) =>
-              failover ? (
-                <Link to={paths.failover(failover.name)} aria-label={`Details of ${group.id}`}>
-                  Details
-                </Link>
-              ) : (
-                NONE
-              ),
-          },
-        ]}
-      />
-    </Panel>
-  );
-}
-
-function GuidedRecovery({ lost, target }: { lost: Site; target: Site }) {
-  const { state, paths } = useDeployment();
-  const denial = useDenial()('order');
+/** Moves the groups of all deployments off a site. What waits for the user comes first. */
+function SiteMove({ source, target, emergency }: { source: Site; target: Site; emergency: boolean }) {
+  const { parts, isLoading, unknown, isListComplete } = useParts(source, emergency);
   const submission = useMutation({ mutationFn: startAll });
   const [checksEarly, setChecksEarly] = useState(false);
-  const recoveries = recoveriesOf(lost, target.name, state.groups, state.failovers);
-  const runs = recoveringRuns(state.runs, target.name);
-  const queued = queuedGroups(runs);
-  const isRunning = submission.isPending || runs.length > 0 || recoveries.some(({ failover }) => isOpen(failover));
-  const hasStarted = isRunning || recoveries.some(({ failover }) => failover);
-  const remaining = recoveries.filter(
-    ({ group, failover, recovered }) => !isOpen(failover) && !queued.has(group.id) && recovered < group.vms.length,
+  const { verb, done, place } = wordsFor(target, emergency);
+  const isRunning = submission.isPending || parts.some((part) => part.isRunning);
+  const hasStarted = isRunning || parts.some((part) => part.recoveries.some(({ failover }) => failover));
+  const waiting = parts.filter((part) => part.remaining.length > 0);
+  const unprotected = parts.flatMap((part) =>
+    part.state.vms.filter((vm) => emergency && !vm.group && vm.site === part.source.name).map((vm) => vm.id),
   );
-  const unprotected = state.vms.filter((vm) => !vm.group && vm.site === lost.name).map((vm) => vm.id);
-  const current = isRunning ? 1 : remaining.length ? 0 : 2;
+  if (isLoading && !hasStarted) return <Loading label="Loading the deployments" />;
 
   return (
     <div className="sr-stack sr-recovery">
-      <ProgressStepper aria-label="Recovery steps" isCenterAligned isVertical={false} className="sr-wide-only">
-        {['Review and confirm', 'Recover VMs', 'Next steps'].map((step, index) => (
-          <ProgressStep
-            key={step}
-            id={`step-${index}`}
-            titleId={`step-${index}-title`}
-            aria-label={step}
-            isCurrent={index === current}
-            variant={index === current ? 'info' : index < current ? 'success' : 'pending'}
-          >
-            {step}
-          </ProgressStep>
-        ))}
-      </ProgressStepper>
-      <Notice
-        tone="danger"
-        title={
-          <>
-            {lost.name} has been down for <Elapsed from={lost.since} />
-          </>
-        }
-      >
-        Since <Time at={lost.since} />. Health checks:
-        <ul className="sr-bullets">
-          {lost.healthChecks.map((check) => (
-            <li key={check}>
-              <Message text={check} />
-            </li>
+      {parts.map((part) => (
+        <InPart key={part.name} part={part}>
+          {part.runs.map((run) => (
+            <Decisions key={run.name} run={run} />
           ))}
-        </ul>
-      </Notice>
+          <ManualCommands />
+        </InPart>
+      ))}
+      <ErrorNotice title="The request failed" error={submission.error} />
+      {!isLoading && (unknown.length > 0 || !isListComplete) && (
+        <Notice
+          tone="warning"
+          title={`This page does not cover ${unknown.length ? someOf(unknown) : 'every deployment'}`}
+        >
+          More VMs may be on {source.name}. To see all, run <code>pgctl status</code>.
+        </Notice>
+      )}
       {target.status !== 'Healthy' && (
         <Notice tone="warning" title={`${target.name}: ${SITE_STATUS[target.status].label}`}>
           {SITE_STATUS[target.status].detail}
         </Notice>
       )}
-      {hasStarted && <RecoveryProgress recoveries={recoveries} target={target.name} runs={runs} />}
-      {unprotected.length > 0 && (
-        <Notice tone="warning" title={`${count(unprotected.length, 'unprotected VM')} cannot be recovered`}>
-          In no protection group: {someOf(unprotected)}.{' '}
-          <Link to={`${paths.vms}?protection=Unprotected&site=${lost.name}`}>View VMs</Link>
-        </Notice>
-      )}
-      <ErrorNotice title="The request failed" error={submission.error} />
-      {remaining.length > 0 && !submission.isPending && (
-        <Panel title={hasStarted ? 'Remaining VMs' : `Recover the protected VMs on ${target.name}`}>
-          {denial ? (
-            <Notice
-              tone="info"
-              title={`${count(missingVms(remaining), 'VM')} in ${count(remaining.length, 'group')} must be recovered`}
-            >
-              {denial}
-            </Notice>
-          ) : isRunning && !checksEarly ? (
+      {waiting.length > 0 && !submission.isPending && (
+        <Panel title={hasStarted ? 'Remaining VMs' : `${verb} the protected VMs ${place}`}>
+          {isRunning && !checksEarly ? (
             <div>
               <Button variant="secondary" onClick={() => setChecksEarly(true)}>
-                Check the remaining {count(missingVms(remaining), 'VM')}
+                Check the remaining{' '}
+                {count(
+                  sum(waiting, (part) => part.remaining.length),
+                  'group',
+                )}
               </Button>
             </div>
           ) : (
             <RecoveryForm
-              lost={lost}
-              target={target.name}
-              groups={remaining.map(({ group }) => group)}
+              source={source}
+              parts={waiting}
+              emergency={emergency}
+              label={(vms) => `${verb} ${vms} ${place}`}
               onSubmit={(start) => {
                 setChecksEarly(false);
                 submission.mutate(start);
@@ -218,26 +90,62 @@ function GuidedRecovery({ lost, target }: { lost: Site; target: Site }) {
           )}
         </Panel>
       )}
-      {!isRunning && (hasStarted || !remaining.length) && <NextSteps lost={lost} />}
+      {hasStarted && <RecoveryProgress parts={parts} done={`${done} ${place}`} />}
+      {!emergency && !hasStarted && !waiting.length && <Empty title={`No groups are active on ${source.name}`} />}
+      {unprotected.length > 0 && (
+        <Notice tone="warning" title={`${count(unprotected.length, 'unprotected VM')} cannot be recovered`}>
+          In no protection group: {someOf(unprotected)}.
+        </Notice>
+      )}
+      {emergency && !isRunning && (hasStarted || !waiting.length) && <NextSteps lost={source} parts={parts} />}
     </div>
   );
 }
 
-export function RecoveryPage() {
+function SiteMovePage({ emergency }: { emergency: boolean }) {
   const { state, paths } = useDeployment();
+  const actions = useSiteActions();
   const { site = '' } = useParams();
-  const [lost, target] = [siteNamed(state.sites, site), otherSite(state.sites, site)];
-  if (!lost || !target) return <NotFound title={site} parent={['Sites', paths.sites]} />;
+  const [source, target] = [siteNamed(state.sites, site), otherSite(state.sites, site)];
+  if (!source || !target) return <NotFound title={site} parent={['Sites', paths.sites]} />;
   return (
-    <View title={`Recover from the loss of ${site}`} parents={[['Sites', paths.sites]]}>
-      {isDown(lost) ? (
-        <GuidedRecovery lost={lost} target={target} />
-      ) : (
-        <Empty title={`${site} is not down`} action={<Link to={paths.groups}>View protection groups</Link>}>
-          Its status is “{SITE_STATUS[lost.status].label}”. If groups were recovered from it, resolve any split brain,
+    <View
+      title={
+        emergency
+          ? `Recover from the loss of ${site}`
+          : `${wordsFor(target, false).verb} from ${site} to ${target.name}`
+      }
+      parents={[['Sites', paths.sites]]}
+      description={
+        emergency &&
+        isDown(source) && (
+          <>
+            It has been down for <Elapsed from={source.since} />.{' '}
+            <Message text={['', ...source.healthChecks].join('\n')} />
+          </>
+        )
+      }
+    >
+      {isDown(source) === emergency ? (
+        <SiteMove key={site} source={source} target={target} emergency={emergency} />
+      ) : emergency ? (
+        <Empty
+          title={`${site} is not down`}
+          action={source.role === 'primary' && <ActionButton variant="primary" action={actions.failOverTo(source)} />}
+        >
+          Its status is “{SITE_STATUS[source.status].label}”. If groups were recovered from it, resolve any split brain,
           and fail them back once they are ready.
+        </Empty>
+      ) : (
+        <Empty title={`${site} is down`} action={<Link to={paths.recover(site)}>Recover its VMs</Link>}>
+          A planned failover requires both sites.
         </Empty>
       )}
     </View>
   );
 }
+
+export const RecoveryPage = () => <SiteMovePage emergency />;
+
+/** A failback, or the planned evacuation of the primary site. */
+export const EvacuationPage = () => <SiteMovePage emergency={false} />;

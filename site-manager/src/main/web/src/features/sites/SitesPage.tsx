@@ -11,7 +11,7 @@ import { Facts, Message, Secondary, Subtle, Time } from '../../components/Text';
 import { Panel, View } from '../../components/View';
 import { useDenial, useDeployment, useNow } from '../../feed/context';
 import { byName, count, sum } from '../../lib/format';
-import { isDown, otherSite, ROLES, type Site, SITE_STATUS } from '../../model/site';
+import { isDown, otherSite, ROLES, type Site, siteVerdict } from '../../model/site';
 import { usesDrbdOperator } from '../../model/state';
 import type { Verdict } from '../../model/status';
 import { findingTone, PreflightPanel, usePreflight } from '../deployments/Preflight';
@@ -91,7 +91,7 @@ function SitePanel({ site }: { site: Site }) {
     .find((one) => one.name === site.name)
     ?.findings.find((one) => one.check === 'credential');
   const groups = state.groups.filter((group) => group.activeSite === site.name);
-  const { tone, label, detail } = SITE_STATUS[site.status];
+  const { tone, label, detail } = siteVerdict(site);
   const evacuate = actions.failOverTo(otherSite(state.sites, site.name)!);
   const menu = [
     { ...evacuate, label: evacuate.label.replace(' to ', ' all groups to ') },

@@ -6,6 +6,7 @@ import { usesDrbdOperator } from '../../model/state';
 import type { Vm } from '../../model/vm';
 import { useGroupActions } from '../groups/actions';
 import type { Preselection } from '../groups/GroupWizard';
+import { ChooseGroupDialog } from './ChooseGroupDialog';
 import { ReplicateDialog } from './ReplicationDialogs';
 
 export function useProtect() {
@@ -31,12 +32,16 @@ export function useProtect() {
               : vms.some((vm) => vm.namespace !== vms[0].namespace)
                 ? 'The VMs of a group must be in one namespace.'
                 : create.unavailable;
-    const run = () =>
-      unreplicated.length
-        ? open(<ReplicateDialog vms={unreplicated} />)
-        : void navigate(paths.newGroup, {
-            state: { namespace: vms[0].namespace, vms: vms.map((vm) => vm.name) } satisfies Preselection,
-          });
-    return { label: vms.length === 1 && vms[0].request?.done ? 'Create group' : label, unavailable, run };
+    const edit = (group?: string) =>
+      void navigate(group ? `${paths.group(group)}/edit` : paths.newGroup, {
+        state: { namespace: vms[0].namespace, vms: vms.map((vm) => vm.name) } satisfies Preselection,
+      });
+    const run = () => {
+      const groups = state.groups.filter((group) => group.namespace === vms[0].namespace);
+      if (unreplicated.length) open(<ReplicateDialog vms={unreplicated} />);
+      else if (groups.length) open(<ChooseGroupDialog vms={vms.length} groups={groups} onChoose={edit} />);
+      else edit();
+    };
+    return { label: vms.length === 1 && vms[0].request?.done ? 'Add to a group' : label, unavailable, run };
   };
 }

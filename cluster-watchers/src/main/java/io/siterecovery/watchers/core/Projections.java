@@ -99,7 +99,8 @@ public final class Projections {
               hasCondition(tree, "AgentConnected") ? true : null,
               sizedByType(object) ? HostProjection.amounts(tree.at("spec")) : null,
               tree.at("spec", "domain", "firmware", "serial").text(),
-              usedPvcs(tree));
+              usedPvcs(tree),
+              paused(tree));
       case LAUNCHER_POD ->
           new LauncherPodFact(
               meta,
@@ -450,6 +451,20 @@ public final class Projections {
         Tree.time(meta.getCreationTimestamp()).orElse(Instant.EPOCH),
         Tree.time(meta.getDeletionTimestamp()).orElse(null),
         kept);
+  }
+
+  private static @Nullable String paused(Tree vmi) {
+    return vmi.at("status", "conditions").items().stream()
+        .filter(
+            condition ->
+                "Paused".equals(condition.at("type").text())
+                    && "True".equals(condition.at("status").text()))
+        .map(condition -> condition.at("reason").textOr("Paused"))
+        .findFirst()
+        .orElse(
+            "frozen".equals(vmi.at("status", "fsFreezeStatus").text())
+                ? VirtualMachineInstanceFact.FROZEN
+                : null);
   }
 
   private static boolean hasCondition(Tree object, String type) {

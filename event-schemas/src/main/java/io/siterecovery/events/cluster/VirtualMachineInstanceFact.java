@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param firmwareSerial the serial number that the guest sees
  * @param claims PVCs of the other disks that the guest writes to. They differ from the VM's after
  *     an edit that needs a restart; absent if there are none, and in records of older versions
+ * @param paused why a running guest does no work: the reason of its condition {@code Paused}, or
+ *     {@code Frozen} while its file systems are frozen; absent otherwise
  */
 public record VirtualMachineInstanceFact(
     ObjectMeta meta,
@@ -30,8 +32,40 @@ public record VirtualMachineInstanceFact(
     @Nullable Boolean agentConnected,
     @Nullable Map<String, Long> amounts,
     @Nullable String firmwareSerial,
-    @Nullable List<String> claims)
+    @Nullable List<String> claims,
+    @Nullable String paused)
     implements ClusterFact {
+
+  /** The value of {@code paused} while the guest's file systems are frozen. */
+  public static final String FROZEN = "Frozen";
+
+  public VirtualMachineInstanceFact(
+      ObjectMeta meta,
+      String phase,
+      @Nullable String node,
+      boolean ready,
+      @Nullable Map<String, String> macs,
+      @Nullable String firmwareUuid,
+      @Nullable List<String> addedClaims,
+      @Nullable Boolean agentConnected,
+      @Nullable Map<String, Long> amounts,
+      @Nullable String firmwareSerial,
+      @Nullable List<String> claims) {
+    this(
+        meta,
+        phase,
+        node,
+        ready,
+        macs,
+        firmwareUuid,
+        addedClaims,
+        agentConnected,
+        amounts,
+        firmwareSerial,
+        claims,
+        null);
+  }
+
   public VirtualMachineInstanceFact(
       ObjectMeta meta,
       String phase,

@@ -222,11 +222,7 @@ public final class Selectors implements Capability {
             original.site(),
             site -> view.network().at(site, group.namespace()).of(ResourceKind.VIRTUAL_MACHINE),
             selectors,
-            vm ->
-                views
-                    .memberOf(group.namespace(), vm)
-                    .filter(other -> !other.equals(group))
-                    .isPresent(),
+            vm -> views.memberOf(group.namespace(), vm).filter(other -> !other.equals(group)),
             vm -> views.observeCandidate(group, vm, now),
             room(observed, members.size()));
     Optional<SelectorPolicy.Decision> decision = policy.decide();

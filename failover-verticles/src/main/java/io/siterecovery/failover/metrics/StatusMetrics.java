@@ -1,5 +1,6 @@
 package io.siterecovery.failover.metrics;
 
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.platform.Meters;
@@ -9,6 +10,7 @@ import io.siterecovery.platform.Tenant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,6 +26,7 @@ public final class StatusMetrics {
 
   private volatile Map<Map<Label, String>, Long> findings = Map.of();
   private volatile Map<String, String> sites = Map.of();
+  private volatile Map<String, Integer> downNodes = Map.of();
 
   public StatusMetrics(Tenant tenant, Meters meters) {
     this.meters = meters;
@@ -50,6 +53,23 @@ public final class StatusMetrics {
                 Collectors.groupingBy(
                     one -> Map.of(Label.SEVERITY, one.severity(), Label.FINDING, one.reason()),
                     Collectors.counting()));
+    downNodes =
+        Optional.ofNullable(status.findings()).stream()
+            .flatMap(List::stream)
+            .filter(
+                one ->
+                    one.reason().equals("HostLost")
+                        && one.severity().equals(Finding.CRITICAL)
+                        && one.about() != null)
+            .collect(
+                Collectors.toMap(
+                    one -> Objects.requireNonNull(one.about()).name(), Finding::count));
+    for (String node : downNodes.keySet()) {
+      if (registered.add(Map.of(Label.NODE, node))) {
+        meters.gauge(
+            Metric.NODE_DOWN_VMS, Map.of(Label.NODE, node), () -> downNodes.getOrDefault(node, 0));
+      }
+    }
     for (Map<Label, String> labels : findings.keySet()) {
       if (registered.add(labels)) {
         meters.gauge(Metric.FINDINGS, labels, () -> findings.getOrDefault(labels, 0L));

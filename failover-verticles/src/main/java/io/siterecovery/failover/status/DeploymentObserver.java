@@ -32,7 +32,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Collects what findings are derived from. */
-record DeploymentObserver(Tenant tenant, TenantView view, GroupViews views) {
+record DeploymentObserver(
+    Tenant tenant, TenantView view, GroupViews views, Map<String, Instant> credentialExpiry) {
 
   DeploymentState observe(CustomResourceFact zone, ProtectionZoneStatus status, Instant now) {
     List<ReportedGroup> groups =
@@ -61,6 +62,7 @@ record DeploymentObserver(Tenant tenant, TenantView view, GroupViews views) {
         plans,
         complete ? unprotected() : List.of(),
         complete ? new LastCopies(view, views).all() : List.of(),
+        credentialExpiry,
         Optional.ofNullable(zone.meta().annotations().get(ApiGroups.CORDONED)),
         now);
   }

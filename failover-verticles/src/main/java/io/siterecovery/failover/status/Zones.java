@@ -92,6 +92,7 @@ public final class Zones implements Capability {
   private final ReconcileQueue<GroupId> responses;
   private final AutomaticRuns plans;
   private final Map<ClusterId, Instant> unknownSince = new HashMap<>();
+  private final Map<String, Instant> credentialExpiry = new HashMap<>();
   private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
   private boolean dirty;
   private boolean awaitsView;
@@ -112,6 +113,13 @@ public final class Zones implements Capability {
     this.failovers = services.store(TypedKind.FAILOVER);
     this.kafka = services.ports().writer();
     this.decisions = services.decisions();
+    for (String site : List.of(tenant.primary(), tenant.dr())) {
+      services
+          .ports()
+          .cluster(site)
+          .credentialExpiry()
+          .ifPresent(at -> credentialExpiry.put(site, at));
+    }
 
     this.sites = runtime.loop("sites", this::diagnose);
     this.findingsUpdate = runtime.debouncer(this::reportNow);
@@ -273,7 +281,7 @@ public final class Zones implements Capability {
             next, List.copyOf(diagnoses.values()), tenant.name(), zone.meta().generation(), now);
     List<Finding> findings =
         DeploymentFindings.of(
-            new DeploymentObserver(tenant, view, views)
+            new DeploymentObserver(tenant, view, views, credentialExpiry)
                 .observe(zone.fact(), next.withFindings(before.findings(), null), now));
     next = next.withFindings(findings, before.reportedAt());
     listener.accept(next);

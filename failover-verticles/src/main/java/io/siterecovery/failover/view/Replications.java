@@ -1,5 +1,6 @@
 package io.siterecovery.failover.view;
 
+import io.siterecovery.common.OutOfService;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
@@ -18,6 +19,7 @@ import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.replication.AgentActions;
+import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
@@ -43,8 +45,6 @@ import java.util.stream.Stream;
 /** Reads the replication state of a group's disks from the facts of a deployment. */
 final class Replications {
 
-  private static final String OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
-
   private final TenantView view;
   private final Tenant tenant;
   private final boolean agentsRunActions;
@@ -69,8 +69,7 @@ final class Replications {
         volumes.stream()
             .flatMap(v -> v.resource().stream())
             .distinct()
-            .flatMap(r -> view.drbd(r).stream())
-            .map(this::report)
+            .flatMap(r -> withoutRetired(view.drbd(r).stream().map(this::report).toList()))
             .toList();
     List<NodeReport> all = new ArrayList<>(reports);
     sites.stream()
@@ -79,13 +78,50 @@ final class Replications {
     Replication replication =
         new Replication(volumes, all, removed(sites, all), unreportedPeers(sites, all));
     return replication
-        .withOutOfService(
-            nodes(
-                sites,
-                replication,
-                node -> !node.ready() && node.taintKeys().contains(OUT_OF_SERVICE)))
+        .withOutOfService(nodes(sites, replication, Replications::isOutOfService))
         .withReady(nodes(sites, replication, NodeFact::ready))
         .withOmitted(from.map(active -> omitted(active, sites, ownership)).orElse(List.of()));
+  }
+
+  /**
+   * An agent withdraws its reports itself, so those of a dead node stay forever. They would block
+   * planned failovers, and date every later data loss back to the node's death. So they stop
+   * counting once the node is retired: it is given up, its agent has fallen silent, and none of the
+   * other replicas has it in its configuration any more, so it can never connect again.
+   *
+   * @param reports about one resource
+   */
+  private Stream<NodeReport> withoutRetired(List<NodeReport> reports) {
+    List<NodeReport> kept = reports.stream().filter(report -> !isGivenUp(report)).toList();
+    return reports.stream()
+        .filter(
+            report ->
+                kept.contains(report)
+                    || kept.stream()
+                        .noneMatch(other -> other.hasDisk() && hasOutlived(other, report))
+                    || kept.stream()
+                        .flatMap(other -> other.state().peers().stream())
+                        .anyMatch(peer -> peer.name().equals(report.node())));
+  }
+
+  /**
+   * Deleted, or out of service. The last view of a lost site counts too, or its retired nodes would
+   * be back on the day of its loss.
+   */
+  private boolean isGivenUp(NodeReport report) {
+    return node(new Host(report.cluster(), report.node(), report.heartbeat()))
+        .map(Replications::isOutOfService)
+        .orElseGet(() -> !view.list(report.cluster().name(), ResourceKind.NODE, "").isEmpty());
+  }
+
+  private static boolean isOutOfService(NodeFact node) {
+    return !node.ready() && node.taintKeys().contains(OutOfService.TAINT);
+  }
+
+  private static boolean hasOutlived(NodeReport survivor, NodeReport other) {
+    return survivor.heartbeat() instanceof Heartbeat.Received later
+        && !(other.heartbeat() instanceof Heartbeat.Received last
+            && Freshness.REPORT.isAlive(last.appendedAt(), later.appendedAt()));
   }
 
   /** A VM that was not recovered fails over from the standby site. */

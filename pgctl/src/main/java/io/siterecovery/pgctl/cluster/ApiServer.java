@@ -20,10 +20,9 @@ import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -68,8 +67,7 @@ public final class ApiServer {
   private final Proxy proxy;
   private final Transport transport;
 
-  /** The Date header of the last response. */
-  private volatile @Nullable String date;
+  private final ServerClock clock = new ServerClock(Clock.systemUTC());
 
   private final Duration timeout;
 
@@ -275,17 +273,14 @@ public final class ApiServer {
 
   /** The server's time at its last response, or else ours. */
   public Instant now() {
-    try {
-      return DateTimeFormatter.RFC_1123_DATE_TIME.parse(String.valueOf(date), Instant::from);
-    } catch (DateTimeParseException absent) {
-      return Instant.now();
-    }
+    return clock.now();
   }
 
   private InputStream responseBody(HttpResponse<InputStream> response, String path)
       throws IOException {
     int code = response.code();
-    date = response.header("Date");
+    clock.set(response.header("Date"));
+    ServerClock.LATEST.set(response.header("Date"));
     if (code < 300) {
       return response.body();
     }

@@ -22,7 +22,13 @@ public final class LinstorClient {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   public record Replica(
-      String resource, String node, boolean hasDisk, boolean isUpToDate, long allocatedKib) {}
+      String resource,
+      String node,
+      boolean hasDisk,
+      boolean isUpToDate,
+      long allocatedKib,
+      @Nullable String pool,
+      boolean inUse) {}
 
   public record Pool(String node, String name, long freeKib) {}
 
@@ -103,11 +109,12 @@ public final class LinstorClient {
                         .path("volumes")
                         .valueStream()
                         .mapToLong(volume -> volume.path("allocated_size_kib").asLong())
-                        .sum()))
+                        .sum(),
+                    replica.at("/volumes/0/storage_pool_name").textValue(),
+                    replica.at("/state/in_use").asBoolean()))
         .toList();
   }
 
-  /** The storage pools of each node that is online, without the diskless ones. */
   public List<String> onlineNodes() {
     return api.get(base + "/nodes")
         .valueStream()

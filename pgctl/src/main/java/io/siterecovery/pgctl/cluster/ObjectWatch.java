@@ -30,11 +30,11 @@ public final class ObjectWatch {
 
   private final ApiServer api;
   private final ResourceKind kind;
-  private final String namespace;
+  private final @Nullable String namespace;
   private final String name;
   private final Supplier<Optional<JsonNode>> fallback;
 
-  public ObjectWatch(ApiServer api, ResourceKind kind, String namespace, String name) {
+  public ObjectWatch(ApiServer api, ResourceKind kind, @Nullable String namespace, String name) {
     this(api, kind, namespace, name, Optional::empty);
   }
 
@@ -44,7 +44,7 @@ public final class ObjectWatch {
   public ObjectWatch(
       ApiServer api,
       ResourceKind kind,
-      String namespace,
+      @Nullable String namespace,
       String name,
       Supplier<Optional<JsonNode>> fallback) {
     this.fallback = fallback;

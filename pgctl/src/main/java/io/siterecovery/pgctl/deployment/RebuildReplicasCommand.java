@@ -3,27 +3,20 @@ package io.siterecovery.pgctl.deployment;
 import static io.siterecovery.pgctl.resource.LenientRecords.orEmpty;
 
 import io.siterecovery.model.ManualCommand;
-import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cli.ExitCodes;
 import io.siterecovery.pgctl.cli.Seconds;
-import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.connection.Connection;
-import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.Zone;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,8 +33,6 @@ import picocli.CommandLine.Parameters;
       "First removes the nodes of the old cluster from LINSTOR. Safe to run again."
     })
 final class RebuildReplicasCommand implements Callable<Integer> {
-
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
   private String name = "";
@@ -86,7 +77,9 @@ final class RebuildReplicasCommand implements Callable<Integer> {
     if (commands.isEmpty()) {
       clusters
           .terminal()
-          .println("No group of deployment %s lists a replica to create.".formatted(name));
+          .println(
+              "No group of deployment %s lists a replica to create. To replace a single node, use pgctl node replace."
+                  .formatted(name));
     } else {
       succeeded = rebuild(zone, commands);
     }
@@ -105,7 +98,9 @@ final class RebuildReplicasCommand implements Callable<Integer> {
   }
 
   private Zone zone() {
-    return api("quorum").list(ResourceKind.PROTECTION_ZONE, "dr-" + name).stream()
+    return ReplicaRepair.api(clusters, "quorum")
+        .list(ResourceKind.PROTECTION_ZONE, "dr-" + name)
+        .stream()
         .map(Zone::new)
         .findFirst()
         .orElseThrow(
@@ -118,7 +113,7 @@ final class RebuildReplicasCommand implements Callable<Integer> {
 
   private List<Group> incompleteGroups(Zone zone) {
     return Stream.of("primary", "dr")
-        .map(role -> site(zone, role))
+        .map(role -> ReplicaRepair.api(clusters, zone.resolve(role)))
         .flatMap(
             site ->
                 site.list(ResourceKind.PROTECTION_GROUP, null).stream()
@@ -139,73 +134,21 @@ final class RebuildReplicasCommand implements Callable<Integer> {
   }
 
   private boolean rebuild(Zone zone, List<ManualCommand> commands) {
-    try {
-      LinstorClient linstor = linstor(zone);
-      Function<String, Set<String>> sameSite = sameSite(zone);
-      ReplicaChanges changes = ReplicaChanges.of(commands, linstor.replicas(), sameSite);
-      if (changes.isEmpty()) {
-        clusters.terminal().success("LINSTOR already has the replicas");
-        return true;
-      }
-      print(changes);
-      return dryRun || (isConfirmed(changes) && apply(changes, linstor, sameSite));
-    } catch (Failure e) {
-      throw e.isRejection()
-          ? new Failure(
-              e.kind(),
-              e.sentence().replace(ApiServer.ROLE_HINT, "")
-                  + ". This command needs access to LINSTOR's API. Run it as a cluster administrator, or run the linstor commands that pgctl status lists")
-          : e;
-    }
-  }
-
-  private Function<String, Set<String>> sameSite(Zone zone) {
-    List<Set<String>> sites =
-        Stream.of("primary", "dr")
-            .map(
-                role ->
-                    site(zone, role).listMetadata(ResourceKind.NODE, null).stream()
-                        .map(node -> node.path("name").asText())
-                        .collect(Collectors.toSet()))
-            .toList();
-    return node ->
-        sites.stream().filter(nodes -> nodes.contains(node)).findFirst().orElse(Set.of(node));
-  }
-
-  private LinstorClient linstor(Zone zone) {
-    Optional<LinstorService> service = Optional.ofNullable(zone.spec().linstor());
-    Optional<String> url = service.map(LinstorService::url);
-    return url.isPresent()
-        ? LinstorClient.at(
-            url.get(),
-            api("quorum")
-                .find(ApiServer.path(ResourceKind.SECRET, zone.namespace(), LinstorClient.SECRET)))
-        : LinstorClient.through(
-            site(zone, service.map(LinstorService::cluster).orElse("quorum")),
-            service.map(LinstorService::namespace).orElse("piraeus-datastore"),
-            service.map(LinstorService::service).orElse("linstor-controller:3370"));
-  }
-
-  private void print(ReplicaChanges changes) {
-    Terminal terminal = clusters.terminal();
-    changes
-        .lostNodes()
-        .forEach(
-            node ->
-                terminal.println(
-                    "Remove the lost node %s, with %s of all deployments"
-                        .formatted(node, UserText.count(changes.replicasOn(node), "replica"))));
-    changes
-        .creations()
-        .forEach(
-            one ->
-                terminal.println(
-                    "Create a replica of %s on %s".formatted(one.resource(), one.location())));
-    if (!changes.lastCopies().isEmpty()) {
-      terminal.warning(
-          "These volumes have no up-to-date replica on another node, so their data is given up: "
-              + String.join(", ", changes.lastCopies()));
-    }
+    ReplicaRepair repair = new ReplicaRepair(clusters, zone);
+    return repair.explained(
+        () -> {
+          LinstorClient linstor = repair.linstor();
+          Function<String, Set<String>> sameSite = repair.sameSite();
+          ReplicaChanges changes = ReplicaChanges.of(commands, linstor.replicas(), sameSite);
+          if (changes.isEmpty()) {
+            clusters.terminal().success("LINSTOR already has the replicas");
+            return true;
+          }
+          repair.print(changes);
+          return dryRun
+              || (isConfirmed(changes)
+                  && repair.apply(changes, sameSite, Duration.ofSeconds(timeout)));
+        });
   }
 
   private boolean isConfirmed(ReplicaChanges changes) {
@@ -222,87 +165,5 @@ final class RebuildReplicasCommand implements Callable<Integer> {
         changes.lostNodes().isEmpty()
             ? "Continue?"
             : "Removing a node cannot be undone. Continue?");
-  }
-
-  /** One full pool or missing node does not keep the other disks from being replicated. */
-  private boolean apply(
-      ReplicaChanges changes, LinstorClient linstor, Function<String, Set<String>> sameSite) {
-    Terminal terminal = clusters.terminal();
-    for (String node : changes.lostNodes()) {
-      linstor.loseNode(node);
-      terminal.success("Removed the lost node " + node);
-    }
-    var placed = changes.placed(awaitPools(changes, linstor, sameSite), sameSite);
-    boolean complete = true;
-    for (var creation : placed.entrySet()) {
-      complete &= create(creation.getKey(), creation.getValue(), linstor);
-    }
-    terminal.println(
-        complete
-            ? "Follow the sync with:  pgctl status"
-            : "Fix the errors above, then run this command again.");
-    return complete;
-  }
-
-  /** A new node with the name of an old one can register only after that one was removed. */
-  private List<LinstorClient.Pool> awaitPools(
-      ReplicaChanges changes, LinstorClient linstor, Function<String, Set<String>> sameSite) {
-
-    try (ProgressPrinter printer =
-        new ProgressPrinter(clusters.terminal(), "waiting for the new nodes to join LINSTOR")) {
-      while (true) {
-        List<String> online = linstor.onlineNodes();
-        List<LinstorClient.Pool> pools = linstor.onlinePools();
-        if (changes.placed(pools, sameSite).entrySet().stream()
-                .allMatch(one -> online.contains(one.getKey().node()) && one.getValue().isPresent())
-            || printer.elapsed().toSeconds() >= timeout) {
-          return pools;
-        }
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      }
-    }
-  }
-
-  private boolean create(
-      ReplicaChanges.Creation wanted,
-      Optional<ReplicaChanges.Creation> placed,
-      LinstorClient linstor) {
-    Terminal terminal = clusters.terminal();
-    if (placed.isEmpty()) {
-      terminal.failure(
-          "%s: %s is not online in LINSTOR or has no room, and no other node of its site can take the replica. Register the node and its storage pool, or extend the pool"
-              .formatted(wanted.resource(), wanted.location()));
-      return false;
-    }
-    ReplicaChanges.Creation one = placed.get();
-    try {
-      linstor.createReplica(one.node(), one.resource(), one.pool());
-    } catch (Failure e) {
-      if (e.isRejection() || e.kind() == Failure.Kind.UNREACHABLE) {
-        throw e;
-      }
-      terminal.failure(one.resource() + ": " + e.sentence());
-      return false;
-    }
-    terminal.success("Created a replica of %s on %s".formatted(one.resource(), one.node()));
-    return true;
-  }
-
-  /**
-   * By the deployment's name for the site: a cluster with the same role may be another tenant's.
-   */
-  private ApiServer site(Zone zone, String role) {
-    return api(zone.resolve(role));
-  }
-
-  private ApiServer api(String cluster) {
-    return clusters
-        .site(cluster)
-        .orElseThrow(
-            () ->
-                Failure.configuration(
-                    "the cluster %s is not registered. Register all three clusters with pgctl config add-cluster, under the names that the deployment uses"
-                        .formatted(Failure.quoted(cluster))))
-        .api();
   }
 }

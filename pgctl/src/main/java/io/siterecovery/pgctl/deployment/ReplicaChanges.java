@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -19,18 +20,57 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What remains to be done of the {@code linstor} commands that groups list after a site was
- * replaced. Their status may lag, so it is compared with LINSTOR's own state. Pure.
+ * What remains to be done in LINSTOR to replace a site or a node. The status of groups may lag, so
+ * it is compared with LINSTOR's own state. Pure.
  *
  * @param replicas all that LINSTOR has, also those of other deployments
  */
-record ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Replica> replicas) {
+public record ReplicaChanges(
+    List<String> lostNodes, List<Creation> creations, List<Replica> replicas) {
 
-  record Creation(String node, String resource, @Nullable String pool) {
+  public record Creation(String node, String resource, @Nullable String pool) {
 
     String location() {
       return pool == null ? node : "%s (storage pool %s)".formatted(node, pool);
     }
+  }
+
+  /**
+   * Recreates every replica of a node. LINSTOR forgets them with the node, so after an interrupted
+   * attempt only the protected resources that the site lacks are known.
+   *
+   * @param site the nodes of its cluster
+   */
+  public static ReplicaChanges replacing(
+      String node, Set<String> site, Set<String> protectedResources, List<Replica> replicas) {
+    boolean isKnown = replicas.stream().anyMatch(replica -> replica.node().equals(node));
+
+    List<Creation> creations = new ArrayList<>();
+    replicas.stream()
+        .collect(Collectors.groupingBy(Replica::resource, TreeMap::new, Collectors.toList()))
+        .forEach(
+            (resource, all) -> {
+              Optional<Replica> source =
+                  all.stream()
+                      .filter(one -> one.hasDisk() && one.isUpToDate() && !one.node().equals(node))
+                      .findFirst();
+              Optional<Replica> lost =
+                  all.stream().filter(one -> one.hasDisk() && one.node().equals(node)).findFirst();
+              boolean isMissing =
+                  protectedResources.contains(resource)
+                      && all.stream().noneMatch(one -> one.hasDisk() && site.contains(one.node()));
+              if (source.isPresent() && (lost.isPresent() || isMissing)) {
+                // A VM that has restarted without a disk gets one on its new node.
+                String preferred =
+                    all.stream()
+                        .filter(one -> one.inUse() && !one.hasDisk() && site.contains(one.node()))
+                        .map(Replica::node)
+                        .findFirst()
+                        .orElse(node);
+                creations.add(new Creation(preferred, resource, lost.orElse(source.get()).pool()));
+              }
+            });
+    return new ReplicaChanges(isKnown ? List.of(node) : List.of(), creations, replicas);
   }
 
   /**
@@ -98,6 +138,10 @@ record ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Rep
           pools.stream()
               .filter(pool -> sameSite.apply(wanted.node).contains(pool.node()))
               .filter(pool -> wanted.pool == null || wanted.pool.equals(pool.name()))
+              .filter(
+                  pool ->
+                      remaining(wanted.resource)
+                          .noneMatch(replica -> replica.node().equals(pool.node())))
               .filter(pool -> free.getOrDefault(pool, 0L) > needed)
               .max(
                   Comparator.comparing((Pool pool) -> pool.node().equals(preferred))
@@ -112,7 +156,7 @@ record ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Rep
     return placed;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return lostNodes.isEmpty() && creations.isEmpty();
   }
 
@@ -123,7 +167,7 @@ record ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Rep
   }
 
   /** The volumes that have no current data outside the lost nodes. */
-  List<String> lastCopies() {
+  public List<String> lastCopies() {
     return replicas.stream()
         .filter(replica -> replica.hasDisk() && lostNodes.contains(replica.node()))
         .map(Replica::resource)

@@ -187,10 +187,10 @@ final class GroupFailover {
   private boolean confirmsSource(FailoverStatus preflight) {
     int vms = VmPreview.of(preflight, List.of()).size() - Outcome.notRecovered(preflight).size();
     SourceConfirmation.warn(terminal);
-    return terminal.confirm(
+    return terminal.ask(
         SourceConfirmation.question(
-            preflight.sourceCluster() + " is off",
-            "Recover %s on %s?".formatted(UserText.count(vms, "VM"), preflight.targetCluster())));
+            "Recover %s on %s?".formatted(UserText.count(vms, "VM"), preflight.targetCluster()),
+            String.valueOf(preflight.sourceCluster())));
   }
 
   private boolean isConfirmed(FailoverStatus preflight) {

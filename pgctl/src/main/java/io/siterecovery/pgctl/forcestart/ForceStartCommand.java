@@ -13,6 +13,7 @@ import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.connection.Site;
 import io.siterecovery.pgctl.operation.FailoverLocation;
 import io.siterecovery.pgctl.operation.FailoverLocation.FailoverRequest;
+import io.siterecovery.pgctl.operation.SourceConfirmation;
 import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.overview.ClusterSurvey;
@@ -206,8 +207,7 @@ public final class ForceStartCommand implements Callable<Integer> {
     if (!confirmed && !terminal.interactive()) {
       terminal.confirmationRequired("--accept-loss to confirm that " + lost.name() + " is off");
     }
-    return confirmed
-        || terminal.confirm("Confirm that " + lost.name() + " is off. Start these VMs?");
+    return confirmed || terminal.ask(SourceConfirmation.question("Start these VMs?", lost.name()));
   }
 
   private List<ForcedBoot.Result> start(ApiServer api, List<ForceStartDecision> decisions) {

@@ -1,16 +1,16 @@
 package io.siterecovery.pgctl.operation;
 
+import io.siterecovery.pgctl.output.Question;
 import io.siterecovery.pgctl.output.Terminal;
 
 /** The question that every emergency command asks before it sets {@code force}. */
 public final class SourceConfirmation {
 
   /**
-   * @param fact what the user confirms, such as "cluster1 is off"
    * @param action the question without the confirmation, such as "Recover 3 VMs on cluster2?"
    */
-  public static String question(String fact, String action) {
-    return "Confirm that " + fact + ". " + action;
+  public static Question question(String action, String site) {
+    return Question.vouching(action, site, "it is off");
   }
 
   public static void warn(Terminal terminal) {

@@ -13,8 +13,15 @@ import java.util.Optional;
  * @param staysOff its owner powered it off, so it fails over without being started
  * @param why what blocks its failover; empty if nothing does, or the whole group is refused
  * @param warning shown before the confirmation prompt; may be empty
+ * @param disksLeftBehind PVCs that it would start without
  */
-public record VmPreview(String name, Kind kind, boolean staysOff, String why, String warning) {
+public record VmPreview(
+    String name,
+    Kind kind,
+    boolean staysOff,
+    String why,
+    String warning,
+    List<String> disksLeftBehind) {
 
   public enum Kind {
     READY("ready"),
@@ -37,7 +44,7 @@ public record VmPreview(String name, Kind kind, boolean staysOff, String why, St
   }
 
   public VmPreview(String name, Kind kind) {
-    this(name, kind, false, "", "");
+    this(name, kind, false, "", "", List.of());
   }
 
   /**
@@ -82,7 +89,8 @@ public record VmPreview(String name, Kind kind, boolean staysOff, String why, St
         },
         Boolean.TRUE.equals(forecast.staysOff()),
         Objects.requireNonNullElse(vm.reason(), ""),
-        Objects.requireNonNullElse(forecast.warning(), ""));
+        Objects.requireNonNullElse(forecast.warning(), ""),
+        Objects.requireNonNullElse(forecast.disksLeftBehind(), List.of()));
   }
 
   private static VmPreview derived(FailoverStatus dryRun, String name) {
@@ -92,7 +100,12 @@ public record VmPreview(String name, Kind kind, boolean staysOff, String why, St
           .map(
               vm ->
                   new VmPreview(
-                      name, Kind.BLOCKED, false, Objects.requireNonNullElse(vm.reason(), ""), ""))
+                      name,
+                      Kind.BLOCKED,
+                      false,
+                      Objects.requireNonNullElse(vm.reason(), ""),
+                      "",
+                      List.of()))
           .findFirst()
           .orElse(new VmPreview(name, Kind.READY));
     }
@@ -106,6 +119,6 @@ public record VmPreview(String name, Kind kind, boolean staysOff, String why, St
   }
 
   public VmPreview as(Kind other) {
-    return new VmPreview(name, other, staysOff, why, warning);
+    return new VmPreview(name, other, staysOff, why, warning, disksLeftBehind);
   }
 }

@@ -5,7 +5,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -166,15 +165,29 @@ public final class Terminal {
     }
   }
 
-  /** Asks a yes-or-no question. Without a terminal, the answer is no. */
+  /** Asks a yes-or-no question. */
   public boolean confirm(String question) {
+    return ask(Question.yesOrNo(question));
+  }
+
+  /** Without a terminal, the answer is no. */
+  public boolean ask(Question question) {
     Optional<Keyboard> input = keyboard.get();
     if (input.isEmpty()) {
       return false;
     }
-    Keyboard.show(Printable.withColours(Printable.line(question)) + " [y/N]: ");
-    String reply = input.get().readLine().strip().toLowerCase(Locale.ROOT);
-    return reply.equals("y") || reply.equals("yes");
+    String expected = question.answer();
+    Keyboard.show(
+        Printable.withColours(Printable.line(question.text()))
+            + (expected == null ? " [y/N]: " : ": "));
+    String reply = input.get().readLine().strip();
+    if (expected == null) {
+      return reply.equalsIgnoreCase("y") || reply.equalsIgnoreCase("yes");
+    }
+    if (!reply.equals(expected) && !reply.isEmpty()) {
+      error("pgctl: that is not " + expected);
+    }
+    return reply.equals(expected);
   }
 
   public String green(String text) {

@@ -8,6 +8,7 @@ import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.connection.Site;
+import io.siterecovery.pgctl.resource.StoredPlan;
 import io.siterecovery.pgctl.resource.StoredRun;
 import io.siterecovery.pgctl.resource.UserRequests;
 import io.siterecovery.pgctl.resource.Zone;
@@ -81,6 +82,20 @@ final class NewRun {
                 one.sites().stream()
                     .filter(site -> !site.equals(to) && one.isDown(site))
                     .findFirst());
+  }
+
+  /** Says whom the run will wait for, while its VMs are still running. */
+  void previewApprovals(JsonNode found, String type, String to) {
+    StoredPlan.of(found).stream()
+        .flatMap(stored -> stored.approvals(type, to).stream())
+        .forEach(
+            approval ->
+                options
+                    .clusters
+                    .terminal()
+                    .warning(
+                        "The run will wait for "
+                            + RunAdvice.awaited(approval, options.quorum().user())));
   }
 
   private Optional<Zone> zone(JsonNode found) {

@@ -11,6 +11,7 @@ import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.cli.ExitCodes;
 import io.siterecovery.pgctl.cli.UsageError;
 import io.siterecovery.pgctl.operation.SourceConfirmation;
+import io.siterecovery.pgctl.output.Question;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.LenientRecords;
 import java.util.List;
@@ -58,6 +59,8 @@ final class PlanRunCommand implements Callable<Integer> {
     }
     JsonNode plan = run.plan();
     String target = run.target(plan, emergency);
+    run.previewApprovals(
+        plan, emergency ? RecoveryRunSpec.EMERGENCY : RecoveryRunSpec.PLANNED, target);
     if (!dryRun && !acceptLoss && (emergency || !yes)) {
       Optional<String> lost = emergency ? run.lostSite(plan, target) : Optional.empty();
       if (!confirmed(plan, target, lost)) {
@@ -104,9 +107,10 @@ final class PlanRunCommand implements Callable<Integer> {
     }
     String fact = lost.orElse("the source site") + " is off";
     SourceConfirmation.warn(terminal);
+    String action = "Recover the plan's VMs on " + target + "?";
     return confirmed(
         terminal,
-        SourceConfirmation.question(fact, "Recover the plan's VMs on " + target + "?"),
+        force ? Question.yesOrNo(action) : SourceConfirmation.question(action, lost.orElseThrow()),
         force ? "--accept-loss" : "--accept-loss, and --force to confirm that " + fact);
   }
 
@@ -114,7 +118,11 @@ final class PlanRunCommand implements Callable<Integer> {
    * @param flag the flag that replaces the prompt
    */
   static boolean confirmed(Terminal terminal, String question, String flag) {
-    if (terminal.confirm(question)) {
+    return confirmed(terminal, Question.yesOrNo(question), flag);
+  }
+
+  private static boolean confirmed(Terminal terminal, Question question, String flag) {
+    if (terminal.ask(question)) {
       return true;
     }
     if (terminal.interactive()) {

@@ -1,12 +1,20 @@
 package io.siterecovery.pgctl.plan;
 
+import static io.siterecovery.pgctl.resource.LenientRecords.orEmpty;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.UserText;
+import io.siterecovery.pgctl.resource.LenientRecords;
 import io.siterecovery.pgctl.resource.StoredRun;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code pgctl plan test}: a test of a whole plan. */
 @Command(
@@ -15,16 +23,36 @@ import picocli.CommandLine.Mixin;
         "Start copies of all groups of a plan in one isolated network, check them, and remove them. For exit codes, see pgctl plan --help.")
 final class PlanTestCommand implements Callable<Integer> {
 
+  @Option(
+      names = "--keep",
+      description = "Keep the copies for 24 hours, so that you can inspect them.")
+  private boolean keep;
+
   @Mixin private final NewRun run = new NewRun();
 
   @Override
   public Integer call() {
     JsonNode plan = run.plan();
-    return run.start(
-        plan,
-        run.target(plan, false),
-        "test",
-        ResourceJson.mapper().createObjectNode().put("type", RecoveryRunSpec.TEST));
+    List<String> skipped =
+        LenientRecords.spec(plan, RecoveryPlanSpec.class)
+            .steps()
+            .filter(
+                step ->
+                    step.approval() != null
+                        && (step.when() == null
+                            || !orEmpty(step.when().types()).contains(RecoveryRunSpec.TEST)))
+            .map(RecoveryPlanSpec.Step::name)
+            .toList();
+    if (!skipped.isEmpty()) {
+      run.options
+          .clusters
+          .terminal()
+          .warning(
+              "A test skips these approvals, because their when.types does not name test: "
+                  + UserText.names(skipped, step -> step));
+    }
+    ObjectNode spec = ResourceJson.mapper().createObjectNode().put("type", RecoveryRunSpec.TEST);
+    return run.start(plan, run.target(plan, false), "test", keep ? spec.put("keep", true) : spec);
   }
 
   static boolean isTest(StoredRun run) {

@@ -1,12 +1,15 @@
 package io.siterecovery.pgctl.plan;
 
 import io.siterecovery.model.RecoveryDecisionSpec;
+import io.siterecovery.model.RecoveryPlanStatus.SiteRecovery;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.model.RecoveryRunStatus.Result;
 import io.siterecovery.model.ReportPage;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.operation.Outcome;
+import io.siterecovery.pgctl.resource.StoredRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +57,39 @@ public final class RunAdvice {
     }
     commands.add(command.apply("cancel", ""));
     return commands;
+  }
+
+  /** Such as "the approval dba by ann or bo". */
+  public static String described(SiteRecovery.Approval approval) {
+    return "the approval %s by %s"
+        .formatted(approval.step(), UserText.line(String.join(" or ", approval.users())));
+  }
+
+  /** The same, and whether this user can give it. */
+  public static String awaited(SiteRecovery.Approval approval, Optional<String> user) {
+    return described(approval)
+        + user.filter(name -> !approval.users().contains(name))
+            .map(
+                ". You are %s, and cannot give it: make sure that an approver is at hand"
+                    ::formatted)
+            .orElse("");
+  }
+
+  /** Introduces the commands that answer a waiting run, if this user cannot give the approval. */
+  public static Optional<String> forApprovers(StoredRun run) {
+    return Objects.requireNonNullElse(run.status().awaited(), List.<RecoveryRunStatus.Awaited>of())
+        .stream()
+        .findFirst()
+        .filter(awaited -> awaited.actions().contains(RecoveryDecisionSpec.Action.APPROVE))
+        .map(RecoveryRunStatus.Awaited::approvers)
+        .filter(
+            users ->
+                !users.isEmpty()
+                    && run.api().user().filter(user -> !users.contains(user)).isPresent())
+        .map(
+            users ->
+                "  You cannot approve or reject this. Ask %s to run:"
+                    .formatted(UserText.line(String.join(" or ", users))));
   }
 
   /** The measured recovery time against the objective; empty if the run did not measure it. */

@@ -6,6 +6,7 @@ import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Phase;
 import io.siterecovery.pgctl.cli.Seconds;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.ServerClock;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.operation.CommandPrompt;
 import io.siterecovery.pgctl.operation.Outcome;
@@ -13,7 +14,6 @@ import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.StoredRun;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ final class RunMonitor {
             }
             last = now;
             RecoveryRunStatus status = now.status();
-            timeline.accept(status, Instant.now());
+            timeline.accept(status, ServerClock.LATEST.now());
             advise(printer, now, clusters);
             printer.update(Timeline.activity(status));
             return now.hasEnded() || (status.phase() == Phase.WAITING && !follows);
@@ -102,6 +102,7 @@ final class RunMonitor {
             run.status(), (verb, options) -> run.command(clusters, verb, options));
     if (printer.hasChanged("advice", advice) && !advice.isEmpty()) {
       clusters.terminal().warning(run.status().described());
+      RunAdvice.forApprovers(run).ifPresent(clusters.terminal()::println);
       advice.forEach(command -> clusters.terminal().println("  " + command));
     }
   }

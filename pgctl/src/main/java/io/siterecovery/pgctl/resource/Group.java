@@ -15,6 +15,7 @@ import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.pgctl.cluster.ServerClock;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -235,7 +236,7 @@ public record Group(
     JsonNode risk = resource().at("/status/dataAtRisk");
     return DataLossText.atRisk(
         risk.isObject() ? ResourceJson.read("status.dataAtRisk", risk, DataAtRisk.class) : null,
-        Instant.now());
+        ServerClock.LATEST.now());
   }
 
   public Optional<Condition> condition(String type) {

@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl.resource;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.pgctl.cluster.ServerClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -50,7 +51,10 @@ public final class Timestamps {
 
   /** Formats an age the way kubectl does. */
   public static String ago(Instant since) {
-    Duration age = Duration.between(since, Instant.now());
+    return length(Duration.between(since, ServerClock.LATEST.now()));
+  }
+
+  public static String length(Duration age) {
     if (age.toSeconds() < 120) {
       return Math.max(0, age.toSeconds()) + "s";
     }

@@ -7,8 +7,8 @@ import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.ServerClock;
 import io.siterecovery.pgctl.connection.Settings;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
@@ -90,7 +90,7 @@ public final class UserRequests {
 
   /** Generates a resource name from the group, the operation and the current time. */
   public static String generateName(String group, String what) {
-    return group + "-" + what + "-" + TIME.format(Instant.now());
+    return group + "-" + what + "-" + TIME.format(ServerClock.LATEST.now());
   }
 
   private UserRequests() {}

@@ -33,7 +33,7 @@ record ActionCommands(Overview overview, Optional<Zone> zone) {
           case Action.FAIL_OVER ->
               Boolean.TRUE.equals(action.emergency())
                   ? new NextStep(
-                      "Restore replication, or recover on " + action.target(),
+                      "If that cannot be fixed soon, recover on " + action.target(),
                       "pgctl failover %s --to %s --emergency".formatted(group, action.target()))
                   : new NextStep(
                       "Start on " + action.target(),
@@ -64,6 +64,14 @@ record ActionCommands(Overview overview, Optional<Zone> zone) {
                       "Or, with access to LINSTOR's API",
                       "pgctl deployment rebuild-replicas " + deployment)
                   : null;
+          case Action.RECOVER_NODE ->
+              new NextStep(
+                  "Make sure that %s is off, then recover its VMs".formatted(name),
+                  "pgctl node recover " + name,
+                  true);
+          case Action.REPLACE_NODE ->
+              new NextStep(
+                  "If it will never return, replace it", "pgctl node replace " + name, true);
           case Action.UNFREEZE ->
               new NextStep("Return them to the control plane", "pgctl unfreeze");
           case Action.EXPLAIN -> new NextStep("What to do", "pgctl explain " + finding.reason());

@@ -110,8 +110,13 @@ record ConnectionFindings(Overview overview) {
         overview.groups().stream()
             .filter(group -> !overview.strandedAt(site, group).isEmpty())
             .toList();
+    boolean allRun = stranded.isEmpty() && !overview.survivors(site).isEmpty();
     Finding finding =
-        Finding.of(Finding.CRITICAL, "SiteDown", Finding.Subject.site(site.name()), why.sentence());
+        Finding.of(
+            allRun ? Finding.WARNING : Finding.CRITICAL,
+            "SiteDown",
+            Finding.Subject.site(site.name()),
+            why.sentence());
     if (stranded.isEmpty() || overview.survivors(site).isEmpty()) {
       return finding;
     }

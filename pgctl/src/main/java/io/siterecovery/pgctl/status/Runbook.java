@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -105,6 +106,14 @@ public record Runbook(List<Section> sections) {
         .flatMap(section -> section.rows().stream())
         .filter(row -> row.terms().stream().anyMatch(term::equalsIgnoreCase))
         .toList();
+  }
+
+  /** What to do about a status, from the last column of its row. */
+  Optional<String> advice(String term) {
+    return rows(term).stream()
+        .filter(row -> row.headings().getLast().equals("What to do"))
+        .map(row -> row.cells().getLast())
+        .findFirst();
   }
 
   /** The sections whose heading contains the term. */

@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl.status;
 
 import io.siterecovery.model.Finding;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.operation.OperatorCommands;
 import io.siterecovery.pgctl.overview.Overview;
 import io.siterecovery.pgctl.resource.Zone;
@@ -60,7 +61,10 @@ record StatusAdvice(Finding finding, Optional<String> deployment, Optional<NextS
     Set<String> keys = own.stream().map(one -> one.finding().key()).collect(Collectors.toSet());
     return withEachCommandOnce(
         Stream.concat(
-                own.stream(), reported.stream().filter(one -> !keys.contains(one.finding().key())))
+                own.stream(),
+                reported.stream()
+                    .filter(one -> !keys.contains(one.finding().key()))
+                    .sorted(Comparator.comparing(one -> !one.isOutage())))
             .sorted(BY_SEVERITY)
             .toList());
   }
@@ -71,7 +75,8 @@ record StatusAdvice(Finding finding, Optional<String> deployment, Optional<NextS
   }
 
   private static boolean concerns(Finding finding, String namespace) {
-    if (finding.about() != null) {
+    if (finding.about() != null
+        && !finding.about().equals(Finding.Subject.node(finding.about().name()))) {
       return isIn(finding.about(), namespace);
     }
     return finding.count() == 0
@@ -105,6 +110,13 @@ record StatusAdvice(Finding finding, Optional<String> deployment, Optional<NextS
               one.next().map(step -> steps.remove(step.command()))));
     }
     return once;
+  }
+
+  /** Whether it names VMs that are down. */
+  boolean isOutage() {
+    return finding.severity().equals(Finding.CRITICAL)
+        && finding.subjects().stream()
+            .anyMatch(subject -> subject.kind().equals(ResourceKind.VIRTUAL_MACHINE.kind()));
   }
 
   StatusAdvice then(String label, String command) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
@@ -12,15 +13,19 @@ import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.overview.ClusterSurvey.ClusterReply;
+import io.siterecovery.pgctl.overview.DownNode;
 import io.siterecovery.pgctl.overview.FrozenGroups;
 import io.siterecovery.pgctl.overview.Overview;
 import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.Timestamps;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,8 +42,37 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
   private static final String OK = "OK";
   private static final String UNKNOWN = "Unknown";
 
+  /**
+   * Warnings that a recovery would fail now. They are not red, because no VM is down, but scripts
+   * have always been told of them.
+   */
+  private static final Set<String> UNHEALTHY =
+      Set.of(
+          "SiteDown",
+          "Returning",
+          "ReplicaNodeLost",
+          "CredentialRejected",
+          "ApiOnlyDown",
+          "LinkDown",
+          "AgentsDown",
+          "NoDrbd",
+          "NotAnswering",
+          "NotReplicated",
+          "Frozen",
+          "ValidationFailed",
+          "Unclaimed",
+          "NotRecoverable",
+          "StandAlone",
+          "NoSecondReplica");
+
+  /** On a terminal, a longer table would push the VMs that are down off the screen. */
+  private static final int MAX_GROUPS_IN_OUTAGE = 10;
+
   boolean hasErrors() {
-    return findings.stream().anyMatch(one -> one.finding().severity().equals(Finding.CRITICAL));
+    return findings.stream()
+        .map(StatusAdvice::finding)
+        .anyMatch(
+            one -> one.severity().equals(Finding.CRITICAL) || UNHEALTHY.contains(one.reason()));
   }
 
   /**
@@ -111,13 +145,27 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
   }
 
   void print(Terminal terminal) {
-    clusterTable().lines().forEach(terminal::println);
-    if (!overview.groups().isEmpty()) {
+    Map<Boolean, List<Cause>> byUrgency =
+        Cause.of(withSummary()).stream()
+            .collect(
+                Collectors.partitioningBy(
+                    cause -> cause.worst().severity().equals(Finding.CRITICAL)));
+    List<Cause> critical = byUrgency.getOrDefault(true, List.of());
+    critical.forEach(cause -> print(terminal, cause));
+    if (!critical.isEmpty()) {
       terminal.println("");
-      groupTable().lines().forEach(terminal::println);
     }
-    terminal.println("");
-    withSummary().forEach(advice -> print(terminal, advice));
+    clusterTable().lines().forEach(terminal::println);
+    printGroups(
+        terminal,
+        !critical.isEmpty()
+            && terminal.redraws()
+            && overview.groups().size() > MAX_GROUPS_IN_OUTAGE);
+    List<Cause> others = byUrgency.getOrDefault(false, List.of());
+    if (!others.isEmpty()) {
+      terminal.println("");
+    }
+    others.forEach(cause -> print(terminal, cause));
     overview.zones().stream()
         .flatMap(
             zone ->
@@ -130,20 +178,32 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
         .ifPresent(
             age -> {
               terminal.println("");
-              terminal.println(
-                  "Last confirmed %s ago.".formatted(Timestamps.ago(Instant.now().minus(age))));
+              terminal.println("Last confirmed %s ago.".formatted(Timestamps.length(age)));
             });
   }
 
-  private void print(Terminal terminal, StatusAdvice advice) {
-    Finding finding = advice.finding();
-    List<String> lines = advice.lines();
-    String deployment =
-        advice
-            .deployment()
-            .filter(_ -> overview.zones().size() > 1)
-            .map(name -> "[" + name + "] ")
-            .orElse("");
+  private void printGroups(Terminal terminal, boolean shortens) {
+    List<Group> groups =
+        shortens
+            ? overview.groups().stream()
+                .sorted(Comparator.comparing(group -> groupStatus(group).equals(OK)))
+                .limit(MAX_GROUPS_IN_OUTAGE)
+                .toList()
+            : overview.groups();
+    if (!groups.isEmpty()) {
+      terminal.println("");
+      groupTable(groups).lines().forEach(terminal::println);
+    }
+    if (shortens) {
+      terminal.println(
+          "and %d more. To list all groups, run pgctl status | cat"
+              .formatted(overview.groups().size() - groups.size()));
+    }
+  }
+
+  private void print(Terminal terminal, Cause cause) {
+    Finding finding = cause.worst();
+    List<String> lines = cause.lines(overview.zones().size() > 1);
     String age =
         finding.severity().equals(Finding.CRITICAL) && finding.since() != null
             ? " (for " + Timestamps.ago(finding.since()) + ")"
@@ -152,21 +212,64 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
         lines.stream()
             .skip(1)
             .map(line -> "\n" + line)
-            .collect(Collectors.joining("", deployment + lines.getFirst() + age, ""));
+            .collect(Collectors.joining("", lines.getFirst() + age, ""));
     switch (finding.severity()) {
       case OK -> terminal.success(text);
       case Finding.CRITICAL -> terminal.failure(text);
       case Finding.WARNING -> terminal.warning(text);
       default -> terminal.sentence("▶ ", "  ", text);
     }
-    advice
-        .next()
-        .map(next -> "  " + next.label() + ":  " + terminal.bold(command(next)))
-        .ifPresent(terminal::println);
+    for (StatusAdvice.NextStep next : cause.nextSteps()) {
+      Optional<String> advice =
+          next.command().equals("pgctl explain " + finding.reason())
+              ? Runbook.read().advice(finding.reason())
+              : Optional.empty();
+      advice.ifPresentOrElse(
+          what -> terminal.sentence("  ", "  ", next.label() + ": " + what),
+          () ->
+              terminal.println(
+                  "  " + next.label() + ":  " + terminal.bold(scoped.apply(next.command()))));
+    }
   }
 
-  private String command(StatusAdvice.NextStep next) {
-    return scoped.apply(next.command());
+  /**
+   * A site is not shown as healthy while one of its nodes is down, nor a link as down if something
+   * else keeps the replicas apart.
+   */
+  private String shownStatus(SiteStatus site) {
+    Predicate<Predicate<Finding>> any =
+        test -> findings.stream().map(StatusAdvice::finding).anyMatch(test);
+    if (Boolean.TRUE.equals(site.checking())) {
+      return "Checking";
+    }
+    if (any.test(
+        one ->
+            one.reason().equals("Returning")
+                && Finding.Subject.site(site.name()).equals(one.about()))) {
+      return "Returning";
+    }
+    if (!Set.of("Healthy", "LinkDown").contains(site.verdict())
+        || any.test(one -> one.reason().equals("LinkDown"))) {
+      return site.verdict();
+    }
+    return any.test(one -> DownNode.siteOf(one).filter(site.name()::equals).isPresent())
+        ? "NodeDown"
+        : "Healthy";
+  }
+
+  /**
+   * The replicas of a lost site are out of sync, which says nothing about what a recovery would
+   * lose.
+   */
+  private String shownData(Group group) {
+    boolean wasInSync =
+        Optional.ofNullable(group.status().dataAtRisk())
+            .map(ProtectionGroupStatus.DataAtRisk::lastContact)
+            .filter(FailoverStatus.LastContact::inSync)
+            .isPresent();
+    return isAtLostSite(group) && wasInSync
+        ? "WasInSync"
+        : group.statusValue(ProtectionGroupStatus::syncState);
   }
 
   private Table clusterTable() {
@@ -177,28 +280,28 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
           reply.site().name(),
           reply.site().role().value(),
           reply.access(),
-          status
-              .map(site -> Boolean.TRUE.equals(site.checking()) ? "Checking" : site.verdict())
-              .orElse(NONE),
+          status.map(this::shownStatus).orElse(NONE),
           status.map(SiteStatus::since).map(Timestamps::ago).orElse(NONE));
     }
     return table;
   }
 
-  private Table groupTable() {
+  private Table groupTable(List<Group> groups) {
     Table table =
         new Table(
             "GROUP", "DEPLOYMENT", "ACTIVE SITE", "VMS", "DATA", "FAILOVER", "EMERGENCY", "STATUS");
-    for (Group group : overview.groups()) {
+    for (Group group : groups) {
+      // Without a standby site, there is nothing to be ready for.
+      boolean isAlone = groupStatus(group).equals("NotReplicated");
       String activeSite = group.activeSite();
       table.row(
           group.id(),
           overview.deployment(group).orElse(NONE),
           activeSite == null ? NONE : activeSite,
           available(group).map(Object::toString).orElse("?") + "/" + group.size(),
-          current(group, group.statusValue(ProtectionGroupStatus::syncState)),
-          current(group, group.readiness()),
-          current(group, group.reason(Group.EMERGENCY)),
+          current(group, shownData(group)),
+          isAlone ? NONE : current(group, group.readiness()),
+          isAlone ? NONE : current(group, group.reason(Group.EMERGENCY)),
           groupStatus(group));
     }
     return table;

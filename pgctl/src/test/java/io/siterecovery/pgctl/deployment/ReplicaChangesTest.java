@@ -16,7 +16,8 @@ class ReplicaChangesTest {
   private final List<Replica> replicas =
       new ArrayList<>(
           List.of(
-              new Replica("a", "old", true, true, 60), new Replica("b", "old", true, true, 60)));
+              new Replica("a", "old", true, true, 60, "fast", false),
+              new Replica("b", "old", true, true, 60, "fast", false)));
 
   @Test
   void a_node_without_the_pool_or_without_room_is_replaced_by_another_of_its_site() {
@@ -36,7 +37,7 @@ class ReplicaChangesTest {
 
   @Test
   void a_second_run_does_not_add_a_replica_beside_the_one_on_another_node() {
-    replicas.add(new Replica("a", "new-2", true, false, 0));
+    replicas.add(new Replica("a", "new-2", true, false, 0, "fast", false));
     assertThat(changes().creations())
         .extracting(ReplicaChanges.Creation::resource)
         .containsExactly("b");
@@ -64,5 +65,30 @@ class ReplicaChangesTest {
 
   private static Set<String> site(String node) {
     return node.startsWith("new-") ? Set.of("new-1", "new-2", "new-3") : Set.of(node);
+  }
+
+  @Test
+  void a_replaced_node_leaves_each_disk_a_replica_where_its_vm_runs() {
+    replicas.add(new Replica("a", "new-1", true, false, 60, "thin", false));
+    replicas.add(new Replica("a", "new-3", false, false, 0, "diskless", true));
+    replicas.add(new Replica("last", "new-1", true, false, 60, "thin", false));
+    ReplicaChanges changes =
+        ReplicaChanges.replacing("new-1", site("new-1"), Set.of("a"), replicas);
+
+    assertThat(changes.lostNodes()).containsExactly("new-1");
+    assertThat(changes.creations())
+        .containsExactly(new ReplicaChanges.Creation("new-3", "a", "thin"));
+    assertThat(changes.lastCopies()).containsExactly("last");
+  }
+
+  @Test
+  void a_second_run_of_a_replacement_finds_the_protected_disks_that_the_site_lacks() {
+    ReplicaChanges changes =
+        ReplicaChanges.replacing("new-1", site("new-1"), Set.of("a"), replicas);
+
+    assertThat(changes.lostNodes()).isEmpty();
+    assertThat(changes.creations())
+        .extracting(ReplicaChanges.Creation::resource)
+        .containsExactly("a");
   }
 }

@@ -19,9 +19,13 @@ import io.siterecovery.model.Finding.Subject;
 import io.siterecovery.pgctl.ClusterReplies;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.connection.Connection;
+import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.overview.ClusterSurvey.ClusterReply;
 import io.siterecovery.pgctl.overview.Overview;
 import io.siterecovery.pgctl.resource.Zone;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -156,6 +160,57 @@ class StatusAdviceTest {
     assertThat(json.at("/findings/0/severity").asText()).isEqualTo("error");
     assertThat(json.at("/findings/0/command").asText())
         .isEqualTo(RECOVER + " --force -n staging --kubeconfig 'it'\\''s here'");
+  }
+
+  @Test
+  void the_output_leads_with_one_headline_for_the_vms_of_all_deployments() {
+    Finding down =
+        Finding.of(Finding.CRITICAL, "HostLost", Subject.node("n1"), "n1 is down, with 1 VM")
+            .withSubjects(List.of(Subject.vm("staging", "vm")))
+            .withAction(new Action(Action.RECOVER_NODE, null, "cluster1", null, true, null));
+    Finding replica =
+        Finding.of(
+                Finding.WARNING, "ReplicaNodeLost", Subject.node("n1"), "n1 is down, with replicas")
+            .withAction(new Action(Action.REPLACE_NODE, null, "cluster1", null, true, null));
+
+    assertThat(
+            printed(quorum(deployment("a", replica), deployment("b", down), deployment("c", down))))
+        .startsWith(
+            """
+        ✗ n1 is down, with 2 VMs in 2 deployments
+          [b, c] n1 is down, with 1 VM
+          [a] n1 is down, with replicas
+          Make sure that n1 is off, then recover its VMs:  pgctl node recover n1
+        """)
+        .containsPattern("cluster1 .* NodeDown")
+        .doesNotContain("node replace");
+  }
+
+  @Test
+  void a_warning_that_no_failover_would_work_prints_its_advice_and_is_still_unhealthy() {
+    ClusterReply quorum =
+        quorum(
+            healthy(
+                Finding.of(Finding.WARNING, "LinkDown", null, "down")
+                    .withAction(Action.of(Action.EXPLAIN))));
+
+    assertThat(printed(quorum))
+        .contains("What to do: Repair the network")
+        .doesNotContain("✗", "pgctl explain");
+    assertThat(report(reachable(PRIMARY, web), quorum).path("healthy").asBoolean(true)).isFalse();
+  }
+
+  private String printed(ClusterReply quorum) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+    Overview overview = overview(reachable(PRIMARY, web), reachable(DR), quorum);
+    new StatusReport(overview, StatusAdvice.of(overview, null), command -> command)
+        .print(Terminal.plain(out, out));
+    return bytes.toString(StandardCharsets.UTF_8);
+  }
+
+  private static Zone deployment(String name, Finding finding) {
+    return reporting(zone(name, "cluster1", "Healthy", "cluster2", "Healthy"), finding);
   }
 
   private static Zone healthy(Finding... findings) {

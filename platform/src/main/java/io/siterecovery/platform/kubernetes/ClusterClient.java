@@ -25,6 +25,7 @@ import io.siterecovery.platform.ServiceRequest;
 import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.Watch;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
+import io.siterecovery.platform.kubernetes.kubeconfig.CredentialValidity;
 import io.siterecovery.platform.kubernetes.transport.ApiConnection;
 import io.siterecovery.platform.kubernetes.transport.ApiResponses;
 import io.vertx.core.Future;
@@ -34,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -54,6 +56,7 @@ final class ClusterClient extends KubernetesCluster {
   private final ObjectCache objects;
   private final Reflectors reflectors;
   private final ClusterIdentification identification;
+  private final Optional<Instant> credentialExpiry;
   private volatile boolean suspected;
 
   /**
@@ -82,6 +85,7 @@ final class ClusterClient extends KubernetesCluster {
         // The name may become resolvable later. It is checked again at each connection.
       }
     }
+    this.credentialExpiry = CredentialValidity.of(kubeconfig.credential()).expires();
     this.vertx = vertx;
     this.name = name;
     this.server = server(kubeconfig);
@@ -393,5 +397,10 @@ final class ClusterClient extends KubernetesCluster {
   private <T> Future<T> onCallersContext(CompletableFuture<T> result) {
     return Future.fromCompletionStage(result, vertx.getOrCreateContext())
         .recover(thrown -> Future.failedFuture(ApiResponses.ofThrown(thrown)));
+  }
+
+  @Override
+  public Optional<Instant> credentialExpiry() {
+    return credentialExpiry;
   }
 }

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Exports the age of a tenant's kubeconfigs, so that overdue rotations can be detected. */
+/**
+ * Exports the age and the expiry of a tenant's kubeconfigs, so that overdue rotations can be
+ * detected.
+ */
 public final class CredentialAges {
 
   private static final String SUFFIX = "-kubeconfig";
@@ -33,6 +36,17 @@ public final class CredentialAges {
   void register(TenantContext tenant) {
     Meters shown = Meters.of(tenant);
     meters = shown;
+    Map.of("primary", tenant.primary(), "dr", tenant.dr())
+        .forEach(
+            (role, cluster) ->
+                cluster
+                    .credentialExpiry()
+                    .ifPresent(
+                        at ->
+                            shown.gauge(
+                                Metric.CREDENTIAL_EXPIRY,
+                                Map.of(Label.SITE, role),
+                                () -> Duration.between(tenant.clock().instant(), at).toSeconds())));
     changed.forEach(
         (role, at) ->
             shown.gauge(

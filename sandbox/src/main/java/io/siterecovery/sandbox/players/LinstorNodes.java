@@ -165,21 +165,35 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
     if (!isPossibleOn(node)) {
       return Optional.of("Node '%s' is unknown or not connected.".formatted(node));
     }
-    if (isOn(resource, node)) {
+    Optional<Replica> present = kernels.on(node, name);
+    if (present.filter(replica -> replica.diskful).isPresent()) {
       return Optional.of("A resource '%s' on node '%s' already exists.".formatted(name, node));
     }
     Optional<Replica> source = resource.running().filter(Replica::upToDate).findFirst();
     if (source.isEmpty()) {
       return Optional.of("Resource '%s' has no UpToDate replica.".formatted(name));
     }
-    Replica added = add(resource, node, true);
+    // LINSTOR gives a diskless resource a disk, even while it is in use.
+    Replica added = present.orElseGet(() -> add(resource, node, true));
+    added.diskful = true;
+    added.client = false;
+    added.temporary = false;
     added.generations = new ArrayList<>(List.of(source.get().generations.getFirst()));
     added.inconsistentOnDisk = true;
     added.links.stream()
         .filter(link -> link.peer.diskful)
         .flatMap(link -> link.back().devices.stream())
         .forEach(device -> device.outOfSyncKib = device.volume.sizeKib());
-    resource.bringUp(added);
+    if (added.up) {
+      added.disk = "Inconsistent";
+      added.notifyPeers();
+      resource.event();
+      Optional.of(source.get().linkTo(added))
+          .filter(PeerLink::connected)
+          .ifPresent(resource.resyncs::start);
+    } else {
+      resource.bringUp(added);
+    }
     addTieBreaker(resource, kernels.nodes.get(node).site);
     return Optional.empty();
   }

@@ -51,6 +51,11 @@ final class NodePicker {
         .map(NodePicker::name);
   }
 
+  /** Whether a node that is on has all these resources. */
+  boolean isOnAnyNode(List<String> resources) {
+    return machines.stream().anyMatch(node -> drbd.isPowered(node) && hasAll(node, resources));
+  }
+
   private static String name(Node node) {
     return node.getMetadata().getName();
   }

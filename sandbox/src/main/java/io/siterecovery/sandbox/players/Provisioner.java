@@ -37,6 +37,15 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
   /** Real controllers need a moment, in which clients see the volume as Terminating. */
   private static final Duration TERMINATING = Duration.ofSeconds(2);
 
+  /** Whether LINSTOR's CSI driver attaches the volume on a node without a replica. */
+  static boolean allowsRemoteAccess(PersistentVolume volume) {
+    var csi = volume.getSpec().getCsi();
+    return isLinstorVolume(volume)
+        || (csi != null
+            && "true"
+                .equals(csi.getVolumeAttributes().get(Disk.LINSTOR + "/remote-access-policy")));
+  }
+
   /** Whether it is a LINSTOR volume of this provisioner, or a copy of one. */
   static boolean isLinstorVolume(PersistentVolume volume) {
     var csi = volume.getSpec().getCsi();

@@ -23,7 +23,7 @@ final class Replica {
   final String address;
 
   /** False for a tie-breaker or a client: it has the resource and no data of its own. */
-  final boolean diskful;
+  boolean diskful;
 
   final List<Device> devices;
   final List<PeerLink> links = new ArrayList<>();

@@ -188,8 +188,7 @@ final class VmPlayer implements WorkQueue.Work {
       disks.add(new Disk(claim.get(), volume.get()));
     }
     Optional<Pod> pod = launcher.podOf(key, vmi);
-    List<Disk> local =
-        disks.stream().filter(d -> !Provisioner.isLinstorVolume(d.volume())).toList();
+    List<Disk> local = disks.stream().filter(this::staysWithItsReplicas).toList();
     Optional<String> node =
         pod.flatMap(PodLauncher::nodeOf)
             .or(() -> picker.pick(vmi, existing(disks), existing(local)));
@@ -207,6 +206,15 @@ final class VmPlayer implements WorkQueue.Work {
       return ClusterApi.await(instances.setStatus(key, vmi, Map.of("phase", "Failed")));
     }
     return place(key, vmi, disks, pod, node.get());
+  }
+
+  /**
+   * The VMs that a world begins with keep to the nodes of their layout, while one of those is on.
+   */
+  private boolean staysWithItsReplicas(Disk disk) {
+    return !Provisioner.allowsRemoteAccess(disk.volume())
+        || (!Provisioner.isLinstorVolume(disk.volume())
+            && picker.isOnAnyNode(existing(List.of(disk))));
   }
 
   private Optional<PersistentVolume> provision(

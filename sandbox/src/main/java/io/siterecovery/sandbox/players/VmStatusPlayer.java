@@ -115,6 +115,11 @@ final class VmStatusPlayer implements WorkQueue.Work {
     if (KubeVirt.isDeleting(vmi.get())) {
       return "Stopping";
     }
+    List<Map<String, Object>> conditions = vmi.get().get("status", "conditions");
+    if (conditions != null
+        && conditions.stream().anyMatch(one -> "Paused".equals(one.get("type")))) {
+      return "Paused";
+    }
     return KubeVirt.isRunning(vmi.get())
         ? "Running"
         : problem.map(Problem::printable).orElse("Starting");

@@ -66,7 +66,7 @@ final class VolumeAttacher {
             "Multi-Attach error for volume \"%s\": Volume is already exclusively attached to one node and can't be attached to another"
                 .formatted(disk.volume().getMetadata().getName()));
       }
-      if (Provisioner.isLinstorVolume(disk.volume())) {
+      if (Provisioner.allowsRemoteAccess(disk.volume())) {
         String resource = Disk.drbd(disk.volume()).orElseThrow().resource();
         drbd.disklessAccess().ifPresent(access -> access.grant(node, resource));
       }

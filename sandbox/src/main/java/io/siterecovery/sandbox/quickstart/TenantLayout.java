@@ -32,13 +32,24 @@ record TenantLayout(
     return new TenantLayout(Deployment.ALL, Plan.machines(options), true);
   }
 
-  /** The deployment {@code prod} with only these VMs, in the namespace {@code production}. */
+  /**
+   * The deployment {@code prod} with only these VMs, in the namespace {@code production}. A VM
+   * named {@code staging/<name>} adds the deployment {@code staging}.
+   */
   static TenantLayout onboarded(Map<String, DiskLayout> vms) {
     List<Machine> machines = new ArrayList<>();
     vms.forEach(
         (name, layout) ->
-            machines.add(new Machine("production", name, Machine.REPLICATED, true).with(layout)));
-    return new TenantLayout(List.of(Deployment.PROD), List.copyOf(machines), true);
+            machines.add(
+                new Machine(
+                        name.startsWith("staging/") ? "staging" : "production",
+                        name.replace("staging/", ""),
+                        Machine.REPLICATED,
+                        true)
+                    .with(layout)));
+    boolean hasStaging = machines.stream().anyMatch(vm -> vm.namespace().equals("staging"));
+    return new TenantLayout(
+        hasStaging ? Deployment.ALL : List.of(Deployment.PROD), List.copyOf(machines), true);
   }
 
   /**

@@ -25,11 +25,18 @@ class ConsoleE2E {
   /** The screenshot for each picture of the docs. */
   private static final Map<String, String> PICTURES =
       Map.of(
-          "site-manager", "overview-desktop",
-          "site-manager-group", "group-wizard-order-desktop",
-          "site-manager-failover", "failover-dialog-desktop",
-          "site-manager-run", "run-waiting-desktop",
-          "site-manager-recovery", "recovery-review-desktop");
+          "site-manager",
+          "overview-desktop",
+          "site-manager-group",
+          "group-wizard-order-desktop",
+          "site-manager-failover",
+          "failover-dialog-desktop",
+          "site-manager-run",
+          "run-waiting-desktop",
+          "site-manager-node",
+          "node-dialog-desktop",
+          "site-manager-recovery",
+          "recovery-review-desktop");
 
   @TempDir Path dir;
 
@@ -37,7 +44,7 @@ class ConsoleE2E {
   void the_whole_life_cycle_works_without_a_terminal() throws Exception {
     walk(
         "--layout=auto",
-        "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite deleteGroup replaceSite");
+        "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite loseNode deleteGroup replaceSite");
     for (Map.Entry<String, String> picture : PICTURES.entrySet()) {
       SiteManagerPage.keepPicture(picture.getValue(), picture.getKey());
     }

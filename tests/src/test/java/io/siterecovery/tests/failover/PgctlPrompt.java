@@ -2,15 +2,22 @@ package io.siterecovery.tests.failover;
 
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.Reader;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** pgctl as a process, configured for a test's world. */
 final class PgctlPrompt {
+
+  private static final Pattern PROMPT =
+      Pattern.compile("(?:\\[y/N]|Enter (.+) to confirm that [^:]+): $");
 
   private final Path home;
 
@@ -55,7 +62,7 @@ final class PgctlPrompt {
     }
   }
 
-  /** Types it at a terminal with its output piped to {@code tee}, and answers yes. */
+  /** Types it at a terminal with its output piped to {@code tee}, and agrees to every prompt. */
   Kubectl.Answer confirm(String words) {
     String line = "set -o pipefail; ../bin/pgctl %s 2>&1 | tee /dev/null".formatted(words);
     ProcessBuilder builder =
@@ -64,10 +71,19 @@ final class PgctlPrompt {
     builder.environment().put("SHELL", "/bin/bash");
     try {
       Process process = builder.start();
-      try (OutputStream keyboard = process.getOutputStream()) {
-        keyboard.write("y\n".getBytes(StandardCharsets.UTF_8));
-        keyboard.flush();
-        return answer(process);
+      try (Writer keyboard = process.outputWriter(StandardCharsets.UTF_8);
+          Reader screen = process.inputReader(StandardCharsets.UTF_8)) {
+        StringBuilder text = new StringBuilder();
+        for (int next = screen.read(); next >= 0; next = screen.read()) {
+          Matcher prompt =
+              PROMPT
+                  .matcher(text.append((char) next))
+                  .region(text.lastIndexOf("\n") + 1, text.length());
+          if (next == ' ' && prompt.find()) {
+            keyboard.append(Objects.requireNonNullElse(prompt.group(1), "y")).append('\n').flush();
+          }
+        }
+        return new Kubectl.Answer(process.onExit().join().exitValue(), text.toString());
       }
     } catch (IOException e) {
       throw new IllegalStateException(e);

@@ -158,6 +158,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
       case PATCH -> new Row("{}", 404, ADMINS, false);
       case DELETE -> new Row("", 400, ADMINS, false);
       case SITE_LOGIN -> new Row("{}", 404, VIEWERS, true, 403);
+      case OUT_OF_SERVICE -> new Row("{}", 404, MOVERS, true, 403);
       case ROTATE, CHANGE -> new Row("{}", 400, ADMINS, true);
       case REPLACE_SITE -> new Row("{}", 400, Set.of(), true);
       case REMOVE -> new Row("", 200, Set.of(), true);

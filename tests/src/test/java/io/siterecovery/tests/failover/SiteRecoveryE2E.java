@@ -116,7 +116,7 @@ class SiteRecoveryE2E {
 
     Kubectl.Answer alone = pgctl.confirm("failover rest -n production --emergency");
     assertThat(alone.text())
-        .contains("Confirm that cluster1 is off. Recover 1 VM on cluster2? [y/N]");
+        .contains("Recover 1 VM on cluster2? Enter cluster1 to confirm that it is off: ");
     assertThat(alone.code()).as(alone.text()).isZero();
 
     assertThat(followStatus()).startsWith(RECOVER, APPROVE);

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.messages;
 
+import io.siterecovery.common.OutOfService;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
@@ -47,6 +48,14 @@ public final class Commands {
 
   public static String describeVmi(String vm, String namespace) {
     return "kubectl describe vmi %s -n %s".formatted(vm, namespace);
+  }
+
+  public static String unpause(String vm, String namespace) {
+    return "virtctl unpause vmi %s -n %s".formatted(vm, namespace);
+  }
+
+  public static String returnToService(String node) {
+    return "kubectl taint node %s %s-".formatted(node, OutOfService.TAINT);
   }
 
   public static String describeNode(String node) {

@@ -51,6 +51,21 @@ public record Route(ResourceKind kind, JsonNode object) {
                     : "its host " + granted.refusal(host));
   }
 
+  /**
+   * The hosts that an OpenShift router has given a Route. They depend on the cluster's domain,
+   * unless the Route has its own.
+   */
+  public List<String> servedHosts() {
+    return object
+        .at("/status/ingress")
+        .valueStream()
+        .map(router -> router.path("host").asText())
+        .filter(host -> !host.isEmpty())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /** An empty name stands for any host. OpenShift generates a name for a Route that has none. */
   private Stream<String> hosts() {
     JsonNode spec = DefinitionCopy.asItIs(kind, object).path("spec");

@@ -275,11 +275,16 @@ public final class RunPolicy {
   private void cleanUp() {
     if (!actions.running().isEmpty()) {
       draft.enter(Phase.CLEANING_UP, "stopping " + Lists.names(actions.running()));
-    } else if (run.isTest() && !copies.areRemoved()) {
+    } else if (run.isTest() && !copies.areKept() && !copies.areRemoved()) {
       draft.enter(Phase.CLEANING_UP, "removing the copies from " + run.target());
     } else if (!run.isTest() && stages.notRecovered().isEmpty() && !room.resumeAtSource()) {
       draft.enter(Phase.CLEANING_UP, "restarting the suspended VMs on " + run.source());
     } else {
+      if (copies.areKept()) {
+        draft.warn(
+            "the copies are kept in namespace %s on %s for 24 hours. To remove them earlier, delete one of the run's TestFailovers"
+                .formatted(run.testNamespace(), run.target()));
+      }
       RunEnding.recovered(draft, stages.notRecovered());
     }
   }

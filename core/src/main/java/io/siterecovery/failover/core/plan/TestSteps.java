@@ -123,6 +123,11 @@ final class TestSteps implements StageSteps {
     return draft.groups().stream().filter(step -> step.state() != StepState.SUCCEEDED).toList();
   }
 
+  /** A test that was cut short has nothing worth inspecting. */
+  boolean areKept() {
+    return Boolean.TRUE.equals(run.spec().keep()) && draft.failure == null;
+  }
+
   boolean areRemoved() {
     return started().stream().allMatch(step -> child(step).isEmpty());
   }
@@ -137,7 +142,7 @@ final class TestSteps implements StageSteps {
     Optional<CustomResourceFact> child = child(step);
     if (draft.phase() == Phase.CLEANING_UP) {
       return child
-          .filter(test -> !test.meta().deleting())
+          .filter(test -> !test.meta().deleting() && !areKept())
           .map(test -> new RunEffect.DeleteTest(name, test.meta().uid()));
     }
     if (step.state() != StepState.RUNNING) {

@@ -41,7 +41,7 @@ public final class DeploymentFindings {
   private static final Map<FindingType, String> SUMMARIES =
       Map.of(
           FindingType.NO_SECOND_REPLICA,
-          "No up-to-date replica at the other site for %s: %s",
+          "The standby site has no up-to-date replica for %s: %s",
           FindingType.REPLICAS_REBUILT,
           "%s cannot fail over to the new cluster until it has a replica of each disk: %s",
           FindingType.FROZEN,
@@ -101,9 +101,16 @@ public final class DeploymentFindings {
   }
 
   private List<Finding> all() {
-    List<Finding> found = new ArrayList<>(new SiteFindings(state).all());
+    Optional<Finding> returning = ReturningSite.of(state);
+    List<Finding> found = new ArrayList<>(new SiteFindings(state, returning).all());
     found.addAll(new OperationFindings(state).all());
-    state.groups().forEach(group -> found.addAll(ofGroup(group)));
+    Map<Boolean, List<Finding>> ofGroups =
+        state.groups().stream()
+            .flatMap(group -> ofGroup(group).stream())
+            .filter(finding -> returning.isEmpty() || !ReturningSite.explains(finding))
+            .collect(Collectors.partitioningBy(NodeFindings::isAboutNode));
+    found.addAll(NodeFindings.merged(ofGroups.getOrDefault(true, List.of())));
+    found.addAll(ofGroups.getOrDefault(false, List.of()));
     state.plans().forEach((name, plan) -> ofPlan(name, plan).ifPresent(found::add));
     found.addAll(ofDeployment());
     found.addAll(LastCopy.findings(state.lastCopies()));
@@ -132,6 +139,15 @@ public final class DeploymentFindings {
     return switch (type) {
       case IN_OPERATION -> true;
       case LEFT_BEHIND, LEFT_BETWEEN -> lost.isPresent();
+      case NO_SECOND_REPLICA ->
+          lost.isPresent()
+              || state.sites().stream()
+                  .anyMatch(
+                      site ->
+                          state
+                              .site(site)
+                              .filter(status -> status.verdict().equals("LinkDown"))
+                              .isPresent());
       case FAILBACK_PENDING -> !state.runs().isEmpty() || !state.areSitesHealthy();
       default -> type.symptom && !state.areSitesHealthy();
     };
@@ -253,7 +269,8 @@ public final class DeploymentFindings {
               .withDetails(same.stream().flatMap(one -> one.details().stream()).distinct().toList())
               .withAction(commonAction(type, same)));
     }
-    if (same.size() <= UserText.MAX_NAMED) {
+    // Each node that is down needs its own command, and its own alert.
+    if (same.size() <= UserText.MAX_NAMED || type == FindingType.HOST_LOST) {
       return same;
     }
     List<Finding> sorted = same.stream().sorted(FindingLists.URGENCY).toList();
@@ -271,15 +288,7 @@ public final class DeploymentFindings {
 
   private @Nullable Action commonAction(FindingType type, List<Finding> same) {
     if (type == FindingType.FAILBACK_PENDING) {
-      // A split brain is repaired first, so that a single failback covers every group.
-      List<ReportedGroup> away =
-          state.groups().stream()
-              .filter(group -> state.sites().getLast().equals(group.status().activeCluster()))
-              .toList();
-      return away.stream().noneMatch(ReportedGroup::hasDiverged)
-              && away.stream().anyMatch(group -> group.isReady() || group.isResyncing())
-          ? Action.to(Action.FAIL_BACK, state.sites().getFirst())
-          : null;
+      return state.failback();
     }
     // Sorted, so that lost nodes are removed before new nodes with the same names get replicas.
     List<ManualCommand> commands =

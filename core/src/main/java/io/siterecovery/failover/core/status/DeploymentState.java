@@ -3,12 +3,15 @@ package io.siterecovery.failover.core.status;
 import static io.siterecovery.failover.core.status.FindingLists.items;
 
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.Availability;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.Finding.Subject;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.RecoveryPlanStatus;
 import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.UserText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param failovers the unfinished ones, without dry runs
  * @param runs the unfinished ones, without dry runs and tests
  * @param unprotected VMs that would not fail over, and are not exempt
+ * @param credentialExpiry by site, if its credential states one
  * @param cordoned the reason for maintenance mode, if it is on
  */
 public record DeploymentState(
@@ -38,6 +42,7 @@ public record DeploymentState(
     Map<String, RecoveryPlanStatus> plans,
     List<Subject> unprotected,
     List<LastCopy> lastCopies,
+    Map<String, Instant> credentialExpiry,
     Optional<String> cordoned,
     Instant now) {
 
@@ -62,6 +67,54 @@ public record DeploymentState(
         .filter(site -> site.verdict().equals("SiteDown"))
         .map(SiteStatus::name)
         .findFirst();
+  }
+
+  Optional<SiteStatus> site(String name) {
+    return items(zone.sites()).filter(site -> site.name().equals(name)).findFirst();
+  }
+
+  String otherThan(String site) {
+    return sites.get(1 - sites.indexOf(site));
+  }
+
+  /** Such as "11 VMs are running on cluster2". */
+  String runningAt(String site) {
+    long vms =
+        groups.stream()
+            .filter(group -> site.equals(group.status().activeCluster()))
+            .flatMap(ReportedGroup::vms)
+            .filter(vm -> vm.availability() == Availability.RUNNING)
+            .count();
+    return "%s %s running on %s"
+        .formatted(UserText.count(vms, "VM"), vms == 1 ? "is" : "are", site);
+  }
+
+  List<ReportedGroup> failedOver() {
+    return groups.stream()
+        .filter(group -> sites.getLast().equals(group.status().activeCluster()))
+        .toList();
+  }
+
+  /** A split brain is repaired first, so that a single failback covers every group. */
+  Finding.@Nullable Action failback() {
+    List<ReportedGroup> away = failedOver();
+    return away.stream().noneMatch(ReportedGroup::hasDiverged)
+            && away.stream().anyMatch(group -> group.isReady() || group.isResyncing())
+        ? Finding.Action.to(Finding.Action.FAIL_BACK, sites.getFirst())
+        : null;
+  }
+
+  /**
+   * Whether the replicas that are not connected all have a cause of their own. The health check
+   * sees only that none is connected, as it does when the network fails.
+   */
+  boolean isLinkExplained() {
+    List<ReportedGroup> interrupted =
+        groups.stream()
+            .filter(group -> !"Healthy".equals(group.status().replicationHealth()))
+            .toList();
+    return !interrupted.isEmpty()
+        && interrupted.stream().allMatch(ReportedGroup::explainsDisconnection);
   }
 
   boolean areSitesHealthy() {

@@ -8,7 +8,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The types of findings, in the order in which a user needs them. */
+/**
+ * The types of findings, in the order in which a user needs them. Critical is for VMs that are
+ * down, or may be for all we know, and for data that is being lost now. If risks were red too,
+ * nobody could tell an outage from its successful recovery.
+ */
 enum FindingType {
 
   // Nothing else is known.
@@ -17,6 +21,7 @@ enum FindingType {
 
   // VMs are down, or cannot write. The steps that continue a recovery come first.
   SITE_DOWN("SiteDown", Finding.CRITICAL),
+  HOST_LOST("HostLost", Finding.CRITICAL, Trait.BLOCKS),
   RUN_WAITING("RunWaiting", Finding.CRITICAL),
   AWAITING_OPERATOR("AwaitingOperator", Finding.CRITICAL),
   CANNOT_WRITE("CannotWrite", Finding.CRITICAL, Trait.BLOCKS),
@@ -27,28 +32,34 @@ enum FindingType {
 
   // A recovery would fail.
   SPLIT_BRAIN_SUSPECTED("SplitBrainSuspected", Finding.CRITICAL, Trait.BLOCKS),
-  CREDENTIAL_REJECTED("CredentialRejected", Finding.CRITICAL),
-  API_ONLY_DOWN("ApiOnlyDown", Finding.CRITICAL),
-  LINK_DOWN("LinkDown", Finding.CRITICAL),
-  AGENTS_DOWN("AgentsDown", Finding.CRITICAL),
-  NO_DRBD("NoDrbd", Finding.CRITICAL),
+  RETURNING("Returning", Finding.WARNING),
+  REPLICA_NODE_LOST("ReplicaNodeLost", Finding.WARNING, Trait.BLOCKS),
+  OUT_OF_SERVICE("OutOfService", Finding.WARNING, Trait.BLOCKS),
+  CREDENTIAL_REJECTED("CredentialRejected", Finding.WARNING),
+  API_ONLY_DOWN("ApiOnlyDown", Finding.WARNING),
+  LINK_DOWN("LinkDown", Finding.WARNING),
+  AGENTS_DOWN("AgentsDown", Finding.WARNING),
+  NO_DRBD("NoDrbd", Finding.WARNING),
   UNKNOWN("Unknown", Finding.CRITICAL),
-  NOT_ANSWERING("NotAnswering", Finding.CRITICAL, Trait.SYMPTOM),
-  FROZEN(DirectRelease.FROZEN, Finding.CRITICAL, Trait.BLOCKS),
-  VALIDATION_FAILED("ValidationFailed", Finding.CRITICAL, Trait.BLOCKS),
-  UNCLAIMED("Unclaimed", Finding.CRITICAL, Trait.BLOCKS),
-  NOT_RECOVERABLE("NotRecoverable", Finding.CRITICAL, Trait.BLOCKS),
-  STAND_ALONE("StandAlone", Finding.CRITICAL, Trait.BLOCKS),
+  NOT_REPLICATED("NotReplicated", Finding.WARNING, Trait.BLOCKS, Trait.SYMPTOM),
+  NOT_ANSWERING("NotAnswering", Finding.WARNING, Trait.SYMPTOM),
+  FROZEN(DirectRelease.FROZEN, Finding.WARNING, Trait.BLOCKS),
+  VALIDATION_FAILED("ValidationFailed", Finding.WARNING, Trait.BLOCKS),
+  UNCLAIMED("Unclaimed", Finding.WARNING, Trait.BLOCKS),
+  NOT_RECOVERABLE("NotRecoverable", Finding.WARNING, Trait.BLOCKS),
+  STAND_ALONE("StandAlone", Finding.WARNING, Trait.BLOCKS),
   REPLICAS_DIFFER("ReplicasDiffer", Finding.CRITICAL, Trait.BLOCKS),
 
   // Risks.
   RECOVERY_POINT_MISSED("RecoveryPointMissed", Finding.CRITICAL),
-  NO_SECOND_REPLICA("NoSecondReplica", Finding.CRITICAL, Trait.BLOCKS),
+  NO_SECOND_REPLICA("NoSecondReplica", Finding.WARNING, Trait.BLOCKS),
   CHECKING("Checking", Finding.WARNING),
   STATE_UNKNOWN("StateUnknown", Finding.WARNING, Trait.SYMPTOM),
   NOT_REACHABLE("NotReachable", Finding.WARNING),
   RAN_AT_BOTH_SITES("RanAtBothSites", Finding.WARNING),
   LAST_COPY("LastCopy", Finding.WARNING),
+  CREDENTIAL_EXPIRES("CredentialExpires", Finding.WARNING),
+  UNPROTECTED_DISK("UnprotectedDisk", Finding.WARNING),
   REPLICAS_REBUILT("ReplicasRebuilt", Finding.WARNING, Trait.BLOCKS),
 
   /** Its findings take the reason of the condition that says why. */
@@ -98,7 +109,9 @@ enum FindingType {
   }
 
   static FindingType of(Finding finding) {
-    return of(finding.reason());
+    FindingType type = of(finding.reason());
+    // A group that is merely not ready can have this reason too.
+    return type == HOST_LOST && !finding.severity().equals(Finding.CRITICAL) ? NOT_READY : type;
   }
 
   static FindingType of(String reason) {
@@ -107,5 +120,10 @@ enum FindingType {
 
   Finding raise(Finding.@Nullable Subject about, String message) {
     return Finding.of(severity, reason, about, message);
+  }
+
+  /** For a type whose severity depends on whether VMs are down. */
+  Finding raise(Finding.@Nullable Subject about, String message, boolean areDown) {
+    return Finding.of(areDown ? Finding.CRITICAL : Finding.WARNING, reason, about, message);
   }
 }

@@ -5,12 +5,14 @@ import static io.siterecovery.model.UserText.count;
 import static io.siterecovery.model.UserText.names;
 
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.model.Availability;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.Finding.Action;
 import io.siterecovery.model.Finding.Subject;
+import io.siterecovery.model.FindingBuilder;
 import io.siterecovery.model.ManualCommand;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.UserText;
@@ -41,6 +43,8 @@ public final class GroupFindings {
    *
    * @param unreachable the sites whose objects are not known
    * @param rebuilding the progress of each disk that a replaced site lacks
+   * @param outOfService nodes that are ready, and still have the taint
+   * @param unprotectedDisks a sentence about each disk that a failover would leave behind
    */
   public record Context(
       List<String> sites,
@@ -49,6 +53,9 @@ public final class GroupFindings {
       List<ManualCommand> rebuildCommands,
       Optional<String> replicationMismatch,
       List<String> unsafeClasses,
+      List<DownNode> downNodes,
+      List<Replication.Host> outOfService,
+      List<String> unprotectedDisks,
       Instant now) {}
 
   private final ReportedGroup group;
@@ -106,8 +113,16 @@ public final class GroupFindings {
   }
 
   private void evaluateAt(String active, String standby) {
+    boolean runsAlone = context.unreachable().equals(Set.of(standby)) && lacksSecondReplica();
+    if (runsAlone) {
+      found.add(
+          raise(
+              FindingType.NOT_REPLICATED,
+              "running on %s, not replicated, because %s is unreachable"
+                  .formatted(active, standby)));
+    }
     context.sites().stream()
-        .filter(context.unreachable()::contains)
+        .filter(site -> context.unreachable().contains(site) && !runsAlone)
         .findFirst()
         .ifPresent(
             site ->
@@ -121,6 +136,7 @@ public final class GroupFindings {
       notRecoverable();
       return;
     }
+    nodes(standby);
     availability(active, standby);
     notRecovered(active);
     splitBrain(active);
@@ -132,30 +148,62 @@ public final class GroupFindings {
     }
   }
 
+  private void nodes(String standby) {
+    Optional<String> other = Optional.of(standby).filter(_ -> context.unreachable().isEmpty());
+    context.downNodes().forEach(node -> NodeFindings.of(group, node, other).ifPresent(found::add));
+    context.outOfService().forEach(host -> found.add(NodeFindings.stillOutOfService(host)));
+  }
+
+  /** Whether a node's finding explains the state of the replicas. */
+  private boolean lacksNode() {
+    return found.stream().anyMatch(NodeFindings::isAboutNode);
+  }
+
+  private boolean isDownWithNode(MemberStatus vm) {
+    return context.downNodes().stream().anyMatch(node -> node.vms().contains(vm.name()));
+  }
+
+  private boolean lacksSecondReplica() {
+    return !group.hasDiverged()
+        && "Degraded".equals(group.status().replicationHealth())
+        && !group.isInSync();
+  }
+
   private void availability(String active, String standby) {
     // Only then does the standby site have all writes, and no failover can lose any.
     boolean canFailOver =
         context.unreachable().isEmpty()
             && group.isInSync()
             && ConditionType.READY_FOR_EMERGENCY.problemIn(conditions).isEmpty();
+    Optional<DownNode> cause =
+        context.downNodes().stream()
+            .filter(node -> node.confirmed() && node.hasReplica())
+            .findFirst();
     ofVms(
             FindingType.CANNOT_WRITE,
-            "cannot write on " + active,
+            "cannot write on "
+                + active
+                + cause.map(node -> " while " + node.name() + " is down").orElse(""),
             vm -> vm.availability() == Availability.CANNOT_WRITE)
         .map(
             finding ->
                 finding.withAction(
-                    canFailOver ? Action.emergencyTo(Action.FAIL_OVER, standby, false) : EXPLAIN))
+                    canFailOver
+                        ? Action.emergencyTo(Action.FAIL_OVER, standby, false)
+                        : cause.isEmpty() ? EXPLAIN : null))
         .ifPresent(found::add);
     ofVms(
             FindingType.NOT_RUNNING,
             "not running on " + active,
-            vm -> vm.availability() == Availability.DOWN && !ReportedGroup.isNotRecovered(vm))
+            vm ->
+                vm.availability() == Availability.DOWN
+                    && !ReportedGroup.isNotRecovered(vm)
+                    && !isDownWithNode(vm))
         .ifPresent(found::add);
     ofVms(
             FindingType.STATE_UNKNOWN,
             "not confirmed as running by a node agent",
-            vm -> vm.availability() == Availability.UNKNOWN)
+            vm -> vm.availability() == Availability.UNKNOWN && !isDownWithNode(vm))
         .ifPresent(found::add);
   }
 
@@ -164,6 +212,7 @@ public final class GroupFindings {
             FindingType.NOT_RECOVERABLE,
             "cannot be recovered",
             vm -> ReportedGroup.isNotRecovered(vm) && !group.canStart(vm))
+        .map(finding -> FindingBuilder.builder(finding).severity(Finding.CRITICAL).build())
         .ifPresent(found::add);
     // If the group is failed over, the failback starts these VMs too.
     boolean canStart = group.isReady() && active.equals(context.sites().getFirst());
@@ -215,9 +264,7 @@ public final class GroupFindings {
   }
 
   private void replication(String standby) {
-    if (!group.hasDiverged()
-        && "Degraded".equals(group.status().replicationHealth())
-        && !group.isInSync()) {
+    if (lacksSecondReplica() && context.unreachable().isEmpty() && !lacksNode()) {
       found.add(raise(FindingType.NO_SECOND_REPLICA, standby + " has no up-to-date replica"));
     }
     ConditionType.REPLICAS_REBUILT
@@ -243,13 +290,15 @@ public final class GroupFindings {
     }
     notReady(ConditionType.READY_FOR_FAILOVER, "a planned failover");
     notReady(ConditionType.READY_FOR_EMERGENCY, "an emergency failover");
-    if (group.vms().noneMatch(vm -> vm.availability() == Availability.CANNOT_WRITE)) {
+    if (!lacksNode()
+        && group.vms().noneMatch(vm -> vm.availability() == Availability.CANNOT_WRITE)) {
       ifProblem(
           ConditionType.TOLERATES_STANDBY_LOSS,
           FindingType.PRODUCTION_FREEZES,
           "its VMs would freeze if %s or the link to it failed".formatted(standby));
     }
-    if (ConditionType.READY_FOR_EMERGENCY.reasonIn(conditions).equals("ConfirmationNeeded")) {
+    if (!lacksNode()
+        && ConditionType.READY_FOR_EMERGENCY.reasonIn(conditions).equals("ConfirmationNeeded")) {
       found.add(
           raise(
               FindingType.CONFIRMATION_NEEDED,
@@ -264,14 +313,19 @@ public final class GroupFindings {
   private void notRecoverable() {
     if (ConditionType.READY_FOR_EMERGENCY.reasonIn(conditions).equals("NotRecoverable")) {
       Finding finding =
-          raise(
-              FindingType.NOT_RECOVERABLE,
-              "not all of its VMs can be recovered at the other site",
-              ConditionType.READY_FOR_EMERGENCY);
+          FindingType.NOT_RECOVERABLE.raise(
+              group.subject(),
+              group.id() + ": not all of its VMs can be recovered at the other site",
+              !context.unreachable().isEmpty());
       found.add(
           finding.withDetails(
               Stream.concat(
-                      finding.details().stream(),
+                      firstLine(
+                          ConditionType.READY_FOR_EMERGENCY
+                              .in(conditions)
+                              .map(Condition::message)
+                              .orElse(""))
+                          .stream(),
                       group
                           .vms()
                           .flatMap(ReportedGroup::unusableDisks)
@@ -296,7 +350,8 @@ public final class GroupFindings {
   }
 
   private void upkeep() {
-    if (group.vms().anyMatch(vm -> vm.availability() == Availability.RUNNING)) {
+    if (group.vms().anyMatch(vm -> vm.availability() == Availability.RUNNING)
+        && group.vms().noneMatch(this::isDownWithNode)) {
       ifProblem(
           ConditionType.REACHABLE, FindingType.NOT_REACHABLE, "clients may not reach its VMs");
     }
@@ -323,6 +378,14 @@ public final class GroupFindings {
                             FindingType.REPLICATION_MISMATCH,
                             "DRBD does not replicate as was asked for")
                         .withDetails(List.of(how))));
+    if (!context.unprotectedDisks().isEmpty()) {
+      found.add(
+          raise(
+                  FindingType.UNPROTECTED_DISK,
+                  "a failover would leave %s behind"
+                      .formatted(count(context.unprotectedDisks().size(), "disk")))
+              .withDetails(context.unprotectedDisks()));
+    }
     if (!context.unsafeClasses().isEmpty()) {
       found.add(
           raise(FindingType.UNSAFE_STORAGE_CLASS, "its storage class lets LINSTOR lose data")

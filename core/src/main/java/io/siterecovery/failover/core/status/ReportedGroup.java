@@ -73,6 +73,18 @@ public record ReportedGroup(
     return "InSync".equals(status.syncState());
   }
 
+  /** Whether its replicas would stay disconnected on a perfect network. */
+  boolean explainsDisconnection() {
+    return hasDiverged()
+        || has(FindingType.STAND_ALONE)
+        || has(FindingType.HOST_LOST)
+        || has(FindingType.REPLICA_NODE_LOST);
+  }
+
+  boolean has(FindingType type) {
+    return items(status.findings()).anyMatch(finding -> FindingType.of(finding) == type);
+  }
+
   boolean hasDiverged() {
     return reason(ConditionType.SPLIT_BRAIN_SUSPECTED).equals("Diverged");
   }

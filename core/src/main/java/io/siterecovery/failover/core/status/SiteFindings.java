@@ -5,12 +5,14 @@ import static io.siterecovery.failover.core.status.FindingLists.items;
 import static io.siterecovery.model.UserText.count;
 import static io.siterecovery.model.UserText.names;
 
+import io.siterecovery.model.Availability;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.Finding.Action;
 import io.siterecovery.model.Finding.Subject;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.UserText;
 import io.siterecovery.model.ZoneConditions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +24,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The findings about the two sites, and the recovery from a lost one. */
-record SiteFindings(DeploymentState state) {
+record SiteFindings(DeploymentState state, Optional<Finding> returning) {
+
+  /** Time to get a new credential through a change process. The alert uses the same. */
+  private static final Duration EXPIRY_NOTICE = Duration.ofDays(14);
 
   List<Finding> all() {
     List<Finding> found = new ArrayList<>();
-    state.sites().forEach(site -> credential(site).or(() -> health(site)).ifPresent(found::add));
+    for (String site : state.sites()) {
+      credential(site)
+          .or(() -> returning.filter(one -> Subject.site(site).equals(one.about())))
+          .or(() -> health(site))
+          .ifPresent(found::add);
+      expiry(site).filter(_ -> credential(site).isEmpty()).ifPresent(found::add);
+    }
     // This has no action, because most sites return and a replacement cannot be undone.
     state
         .lostSite()
@@ -35,8 +46,10 @@ record SiteFindings(DeploymentState state) {
                 found.add(
                     FindingType.LOST_FOR_GOOD.raise(
                         Subject.site(site),
-                        "If %s is permanently lost, recover its VMs first, then replace the site"
-                            .formatted(site))));
+                        "If %s will never return, %sreplace the site. See: pgctl explain \"replace a site\""
+                            .formatted(
+                                site,
+                                stranded(site).isEmpty() ? "" : "recover its VMs first, then "))));
     List<SiteStatus> warned =
         items(state.zone().sites()).filter(site -> site.warnings() != null).toList();
     if (!warned.isEmpty()) {
@@ -61,13 +74,29 @@ record SiteFindings(DeploymentState state) {
                     .raise(
                         Subject.site(site), site + " rejects the credential of the control plane")
                     .withDetails(firstLine(rejected.message()))
-                    .withAction(
-                        Action.named(Action.REPLACE_CREDENTIAL, index == 0 ? "primary" : "dr")));
+                    .withAction(replaceCredential(site)));
+  }
+
+  private Optional<Finding> expiry(String site) {
+    return Optional.ofNullable(state.credentialExpiry().get(site))
+        .filter(at -> at.isBefore(state.now().plus(EXPIRY_NOTICE)))
+        .map(
+            at ->
+                FindingType.CREDENTIAL_EXPIRES
+                    .raise(
+                        Subject.site(site),
+                        "The control plane's credential for %s expires at %s".formatted(site, at))
+                    .withDetails(List.of("From then on, no group can fail over to that site"))
+                    .withAction(replaceCredential(site)));
+  }
+
+  private Action replaceCredential(String site) {
+    return Action.named(
+        Action.REPLACE_CREDENTIAL, state.sites().getFirst().equals(site) ? "primary" : "dr");
   }
 
   private Optional<Finding> health(String name) {
-    SiteStatus site =
-        items(state.zone().sites()).filter(one -> one.name().equals(name)).findFirst().orElse(null);
+    SiteStatus site = state.site(name).orElse(null);
     Subject subject = Subject.site(name);
     if (site == null) {
       return Optional.of(FindingType.CHECKING.raise(subject, "Checking " + name));
@@ -84,13 +113,9 @@ record SiteFindings(DeploymentState state) {
               .withDetails(checks));
     }
     if (health == SiteHealth.LINK_DOWN) {
-      // It is about neither site, so the reports of both make one finding.
-      return Optional.of(
-          FindingType.LINK_DOWN
-              .raise(null, "The replication link is down")
-              .withSince(site.since())
-              .withSubjects(state.sites().stream().map(Subject::site).toList())
-              .withAction(Action.of(Action.EXPLAIN)));
+      return returning.isPresent() || state.isLinkExplained()
+          ? Optional.empty()
+          : Optional.of(linkDown().withSince(site.since()));
     }
     String sentence = health.describe(name);
     Finding finding =
@@ -103,17 +128,53 @@ record SiteFindings(DeploymentState state) {
     return Optional.of(finding.withSince(site.since()));
   }
 
-  private Finding lost(String site, List<String> checks) {
-    List<ReportedGroup> stranded =
-        state.groups().stream().filter(group -> !group.strandedAt(site).isEmpty()).toList();
-    if (stranded.isEmpty()) {
+  /** It is about neither site, so the reports of both make one finding. */
+  private Finding linkDown() {
+    boolean allWork =
+        state.groups().stream()
+            .flatMap(ReportedGroup::vms)
+            .allMatch(
+                vm ->
+                    vm.availability() == Availability.RUNNING
+                        || vm.availability() == Availability.STOPPED);
+    return FindingType.LINK_DOWN
+        .raise(
+            null,
+            "The replication link is down. "
+                + (allWork ? "The VMs keep running, but new" : "New")
+                + " writes are not replicated")
+        .withSubjects(state.sites().stream().map(Subject::site).toList())
+        .withAction(Action.of(Action.EXPLAIN));
+  }
+
+  private List<ReportedGroup> stranded(String site) {
+    return state.groups().stream().filter(group -> !group.strandedAt(site).isEmpty()).toList();
+  }
+
+  /** A lost site that no VM waits for. */
+  private Finding survived(String site, List<String> checks) {
+    if (!state.complete()) {
       return FindingType.SITE_DOWN
-          .raise(
-              Subject.site(site),
-              site
-                  + " is down."
-                  + (state.complete() ? " No groups need to be recovered from it." : ""))
+          .raise(Subject.site(site), site + " is down.")
           .withDetails(checks);
+    }
+    boolean failsBack = state.sites().getFirst().equals(site) && !state.failedOver().isEmpty();
+    return FindingType.SITE_DOWN
+        .raise(
+            Subject.site(site),
+            "%s, not replicated, because %s is down"
+                .formatted(state.runningAt(state.otherThan(site)), site),
+            false)
+        .withDetails(
+            List.of(
+                "No groups need to be recovered from it. When it is repaired, power it on"
+                    + (failsBack ? ", and fail back once its replicas have caught up" : "")));
+  }
+
+  private Finding lost(String site, List<String> checks) {
+    List<ReportedGroup> stranded = stranded(site);
+    if (stranded.isEmpty()) {
+      return survived(site, checks);
     }
     List<Subject> vms =
         stranded.stream()
@@ -164,7 +225,7 @@ record SiteFindings(DeploymentState state) {
             .filter(group -> !inRuns.contains(group.id().toString()))
             .filter(group -> group.strandedAt(lost).stream().anyMatch(group::canStart))
             .toList();
-    String survivor = state.sites().get(1 - state.sites().indexOf(lost));
+    String survivor = state.otherThan(lost);
     return recoverable.isEmpty()
         ? null
         : Action.emergencyTo(

@@ -91,7 +91,7 @@ class DnsPolicyTest extends NetworkScene {
             new DnsPolicy.Request(
                 new GroupId("production", "newer"), NOW, Set.of(NAME), Set.of(NAME)));
 
-    assertRefused("belongs to another group");
+    assertRefused("belongs to the group ");
   }
 
   @Test

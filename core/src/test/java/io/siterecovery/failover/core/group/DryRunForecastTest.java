@@ -142,4 +142,10 @@ class DryRunForecastTest extends GroupScene {
             request, observed, Preflight.evaluate(new Pending(since), request, observed), group)
         .orElseThrow();
   }
+
+  @Test
+  void a_disk_that_is_only_hot_plugged_is_named() {
+    source.addedClaims = List.of("scratch");
+    assertThat(first().disksLeftBehind()).containsExactly("scratch");
+  }
 }

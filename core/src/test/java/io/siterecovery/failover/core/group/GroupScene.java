@@ -252,6 +252,7 @@ public abstract class GroupScene {
 
     @Nullable List<String> addedClaims;
     String instancePhase = "Running";
+    @Nullable String pausedBy;
     Instant instanceStarted = NOW;
     @Nullable Instant instanceDeleted;
     Optional<FencingToken> claim = Optional.empty();
@@ -379,7 +380,11 @@ public abstract class GroupScene {
                       null,
                       null,
                       addedClaims,
-                      agentAnswers))
+                      agentAnswers,
+                      null,
+                      null,
+                      null,
+                      pausedBy))
               : Optional.empty(),
           launchers,
           exists ? List.of(disk()) : List.of(),

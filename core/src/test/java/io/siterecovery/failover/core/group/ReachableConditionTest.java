@@ -125,4 +125,15 @@ class ReachableConditionTest extends NetworkScene {
   private Reason reason() {
     return ReachableCondition.of(observe()).orElseThrow().reason();
   }
+
+  @Test
+  void a_route_with_another_host_at_this_site_names_it() {
+    String route =
+        "{metadata: {name: web}, spec: {to: {name: web}}, status: {ingress: [{host: web.apps.%s, conditions: [{type: Admitted, status: 'True'}]}]}}";
+    put(SOURCE, ResourceKind.ROUTE, route.formatted("west"));
+    put(TARGET, ResourceKind.ROUTE, route.formatted("east"));
+    assertThat(ReachableCondition.of(observe()).orElseThrow().message())
+        .contains(
+            "Route web is admitted with the host web.apps.west, not web.apps.east as on cluster2");
+  }
 }

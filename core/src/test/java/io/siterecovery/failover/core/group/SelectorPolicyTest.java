@@ -132,7 +132,7 @@ class SelectorPolicyTest extends NetworkScene {
 
     inOtherGroup = true;
     assertThat(decide().orElseThrow().selection().whyNone())
-        .contains("VM vm, which belongs to another group");
+        .contains("VM vm, which belongs to the group billing");
 
     label("other");
     assertThat(decide().orElseThrow().selection().whyNone())
@@ -160,7 +160,7 @@ class SelectorPolicyTest extends NetworkScene {
             Optional.of(SOURCE),
             site -> observed.network().at(site).of(ResourceKind.VIRTUAL_MACHINE),
             selectors,
-            _ -> inOtherGroup,
+            _ -> Optional.of(new GroupId("production", "billing")).filter(_ -> inOtherGroup),
             _ -> observed,
             room)
         .decide();

@@ -15,7 +15,11 @@ class PlanTestTest extends RunScene {
   private static final String SUCCEEDED = "{'phase':'Succeeded','message':'passed'}";
 
   private void copyAll() {
-    start("'type':'test'");
+    copyAll("'type':'test'");
+  }
+
+  private void copyAll(String spec) {
+    start(spec);
     List.of(WEB, DB).forEach(group -> report(group, SNAPSHOT));
     List.of(WEB, DB).forEach(group -> report(group, COPIED));
   }
@@ -88,5 +92,18 @@ class PlanTestTest extends RunScene {
 
     assertThat(progress()).startsWith("Failed Refused");
     assertThat(run.status().message()).contains("shop/web: it is not active on east");
+  }
+
+  @Test
+  void the_copies_are_kept_on_request() {
+    copyAll("'type':'test','keep':true");
+    report(DB, SUCCEEDED);
+    report(WEB, SUCCEEDED);
+    assertThat(progress()).startsWith("Completed");
+    assertThat(failovers).hasSize(2);
+    assertThat(run.status().warnings())
+        .singleElement()
+        .asString()
+        .contains("kept in namespace dr-test-isolated");
   }
 }

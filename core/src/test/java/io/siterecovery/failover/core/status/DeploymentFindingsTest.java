@@ -15,6 +15,7 @@ import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ZoneConditions;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +41,8 @@ class DeploymentFindingsTest {
   private final List<DeploymentState.OpenRun> runs = new ArrayList<>();
   private final List<DeploymentState.OpenFailover> failovers = new ArrayList<>();
   private final ObjectNode web = group("web");
+  private final Map<String, List<DownNode>> downNodes = new HashMap<>();
+  private final Map<String, Instant> expiry = new HashMap<>();
   private Instant now = START;
 
   @Test
@@ -208,6 +211,101 @@ class DeploymentFindingsTest {
         .containsExactly("Resolved");
   }
 
+  @Test
+  void a_dead_node_is_one_finding_for_all_groups_and_explains_the_link() {
+    verdicts.put("east", "LinkDown");
+    for (ObjectNode group : List.of(web, group("db"))) {
+      vm(group.put("replicationHealth", "Degraded").put("syncState", "OutOfSync"))
+          .put("availability", "Down");
+    }
+    group("idle").put("replicationHealth", "Degraded").put("syncState", "OutOfSync");
+    downNodes.put(
+        "web",
+        List.of(new DownNode("east-2", "east", true, true, true, List.of("vm"), Optional.empty())));
+    downNodes.put(
+        "db",
+        List.of(
+            new DownNode(
+                "east-2", "east", true, true, true, List.of("vm"), Optional.of("of a reason"))));
+    downNodes.put(
+        "idle",
+        List.of(new DownNode("east-2", "east", true, true, true, List.of(), Optional.empty())));
+
+    assertThat(reasons()).containsExactly("HostLost RecoverNode");
+    assertThat(findings().getFirst().message())
+        .isEqualTo("east-2 is down, with 2 VMs: shop/vm, shop/vm");
+    assertThat(findings().getFirst().details())
+        .containsExactly(
+            "shop/db has to fail over to west, because of a reason",
+            "VMs can restart on other nodes of east");
+
+    downNodes.remove("idle");
+    assertThat(reasons())
+        .as("no node explains this group")
+        .containsExactly("HostLost RecoverNode", "LinkDown Explain");
+  }
+
+  @Test
+  void a_cut_link_is_one_finding_which_says_that_the_vms_run() {
+    verdicts.put("east", "LinkDown");
+    web.put("replicationHealth", "Degraded").put("syncState", "OutOfSync");
+    assertThat(findings())
+        .extracting(Finding::message)
+        .containsExactly(
+            "The replication link is down. The VMs keep running, but new writes are not replicated");
+
+    set(web, "SplitBrainSuspected", "True", "Diverged");
+    assertThat(reasons()).as("the link has healed").containsExactly("SplitBrainSuspected Repair");
+  }
+
+  @Test
+  void nothing_is_red_from_a_recovery_until_the_failback() {
+    verdicts.put("east", "SiteDown");
+    web.put("activeCluster", "west")
+        .put("replicationHealth", "Degraded")
+        .put("syncState", "OutOfSync");
+    assertThat(remembered().getFirst())
+        .extracting(Finding::severity, Finding::message)
+        .containsExactly(
+            "Warning", "1 VM is running on west, not replicated, because east is down");
+    assertThat(web.at("/findings/0/reason").asText()).isEqualTo("NotReplicated");
+
+    for (String verdict : List.of("Unknown", "AgentsDown", "LinkDown", "Healthy")) {
+      verdicts.put("east", verdict);
+      assertThat(remembered()).as(verdict).extracting(Finding::reason).containsExactly("Returning");
+    }
+    web.put("replicationHealth", "Healthy").put("syncState", "InSync");
+    assertThat(remembered()).extracting(Finding::reason).containsExactly("FailbackPending");
+  }
+
+  @Test
+  void a_return_hides_a_fault_for_five_minutes_at_most() {
+    verdicts.put("east", "SiteDown");
+    web.put("activeCluster", "west");
+    remembered();
+    verdicts.put("east", "AgentsDown");
+    remembered();
+    now = START.plusSeconds(300);
+    assertThat(remembered()).extracting(Finding::reason).containsExactly("Returning");
+    now = START.plusSeconds(301);
+    assertThat(remembered()).extracting(Finding::reason).containsExactly("AgentsDown");
+  }
+
+  @Test
+  void a_credential_is_reported_two_weeks_before_it_expires() {
+    expiry.put("west", START.plus(Duration.ofDays(14)));
+    assertThat(reasons()).isEmpty();
+    now = START.plusSeconds(1);
+    assertThat(reasons()).containsExactly("CredentialExpires ReplaceCredential");
+  }
+
+  /** The findings, which the next evaluation then finds stored. */
+  private List<Finding> remembered() {
+    List<Finding> found = findings();
+    zone.set("findings", ResourceJson.mapper().valueToTree(found));
+    return found;
+  }
+
   /** Each reason with the type of its action. */
   private List<String> reasons() {
     return findings().stream()
@@ -235,6 +333,7 @@ class DeploymentFindingsTest {
             Map.of(),
             List.of(),
             List.of(),
+            expiry,
             Optional.empty(),
             now));
   }
@@ -251,7 +350,16 @@ class DeploymentFindingsTest {
         GroupFindings.of(
             new ReportedGroup(id, status, null),
             new GroupFindings.Context(
-                SITES, unreachable, List.of(), List.of(), Optional.empty(), List.of(), now),
+                SITES,
+                unreachable,
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                downNodes.getOrDefault(name, List.of()),
+                List.of(),
+                List.of(),
+                now),
             status.findings());
     json.set("findings", ResourceJson.mapper().valueToTree(found));
     return new ReportedGroup(id, status.withFindings(found), 300);

@@ -10,6 +10,7 @@ import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.RbacPermission;
+import io.siterecovery.pgctl.cluster.ServerClock;
 import io.siterecovery.pgctl.connection.Site;
 import io.siterecovery.pgctl.group.ProtectCommand;
 import io.siterecovery.pgctl.guest.ConsoleReader;
@@ -18,7 +19,6 @@ import io.siterecovery.pgctl.guest.TestGuest;
 import io.siterecovery.pgctl.operation.Outcome;
 import io.siterecovery.pgctl.resource.LenientRecords;
 import io.siterecovery.pgctl.resource.Zone;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +129,7 @@ final class VerifySteps implements AutoCloseable {
     spec.put("cleanupPolicy", "Manual").put("retentionTime", "1h");
     spec.put(
         "startBefore",
-        Instant.now().plus(wait.timeout()).truncatedTo(ChronoUnit.SECONDS).toString());
+        ServerClock.LATEST.now().plus(wait.timeout()).truncatedTo(ChronoUnit.SECONDS).toString());
     String test = run.request(ResourceKind.TEST_FAILOVER, run.name(), spec);
     wait.until(() -> VerifyChecks.test(run.quorum().get(test)));
     TestFailoverStatus status =

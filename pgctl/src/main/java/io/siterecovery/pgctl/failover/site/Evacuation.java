@@ -34,6 +34,7 @@ public final class Evacuation {
   private final Overview overview;
   private final SiteRoute route;
   private final Set<String> reportedSites = new ConcurrentSkipListSet<>();
+  private boolean declined;
 
   public Evacuation(FailoverOptions options, SiteRoute route) {
     this.options = options;
@@ -74,7 +75,7 @@ public final class Evacuation {
     SiteCatalog catalog = SiteCatalog.read(overview, options);
     GroupPreviewer previewer = new GroupPreviewer(overview, route, options, catalog, this::dryRun);
     SitePreview preview = new SitePreview(overview, route, preview(previewer));
-    PlanPreview plans = new PlanPreview(preview, catalog, options);
+    PlanPreview plans = new PlanPreview(preview, catalog, options, this::user);
     if (preview.groups().isEmpty() && previewer.continuedRuns().isEmpty()) {
       if (route instanceof SiteRoute.From from) {
         from.requireSite(overview, reportedSites);
@@ -94,17 +95,29 @@ public final class Evacuation {
     if (options.dryRun) {
       return (preview.isComplete(options.force) ? Outcome.SUCCEEDED : Outcome.REFUSED).code();
     }
-    Optional<Consent> consent = preview.consent(options, terminal, terminal::confirm);
+    Optional<Consent> consent = preview.consent(options, terminal, terminal::ask);
+    declined = consent.isEmpty();
     if (consent.isEmpty()) {
       return Outcome.REFUSED.code();
     }
     SiteExecution.Results results;
     try (SiteDisplay display = new SiteDisplay(options, preview.groups().size())) {
       results = new SiteExecution(previewer, consent.get(), display).run(preview.groups());
+      display.printDataLoss();
     }
     SiteSummary summary = new SiteSummary(preview, results.groups(), results.decisionCommands());
     summary.print(terminal, clusters::scoped);
     return summary.exitCode();
+  }
+
+  /** Whether the last run ended because the user did not agree to it. */
+  public boolean wasDeclined() {
+    return declined;
+  }
+
+  /** Approvals name the users of the quorum cluster. */
+  private Optional<String> user() {
+    return clusters.site(Site.Role.QUORUM).flatMap(site -> site.api().user());
   }
 
   private List<GroupPreview> preview(GroupPreviewer previewer) {

@@ -113,7 +113,11 @@ record GroupPreview(Group group, List<VmPreview> vms, Basis basis) {
     if (request(true).isEmpty() || !(basis instanceof Basis.Checked(_, var dryRun))) {
       return "-";
     }
-    return mayLoseData(true) ? DataLossText.of(dryRun) : "none";
+    return mayLoseData(true)
+        ? DataLossText.brief(dryRun.dataLoss())
+        : vms.stream().allMatch(vm -> vm.disksLeftBehind().isEmpty())
+            ? "none"
+            : "disks stay behind";
   }
 
   /** The target cluster, once the control plane has resolved it. */

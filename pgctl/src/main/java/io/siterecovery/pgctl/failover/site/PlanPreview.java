@@ -13,17 +13,17 @@ import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.RecoveryPlanStatus.SiteRecovery;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
-import io.siterecovery.model.UserText;
+import io.siterecovery.pgctl.cluster.ServerClock;
 import io.siterecovery.pgctl.failover.site.GroupPreview.Basis;
 import io.siterecovery.pgctl.operation.FailoverOptions;
 import io.siterecovery.pgctl.operation.VmPreview;
 import io.siterecovery.pgctl.operation.VmPreview.Kind;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
+import io.siterecovery.pgctl.plan.RunAdvice;
 import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.StoredPlan;
 import io.siterecovery.pgctl.resource.StoredRun;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,11 +32,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The part of a site's preview that concerns plans, open runs and the start order. */
-record PlanPreview(SitePreview site, SiteCatalog catalog, FailoverOptions options) {
+record PlanPreview(
+    SitePreview site,
+    SiteCatalog catalog,
+    FailoverOptions options,
+    Supplier<Optional<String>> user) {
 
   /** The groups that each plan will start. */
   private Map<StoredPlan, List<GroupPreview>> byPlan() {
@@ -145,10 +150,11 @@ record PlanPreview(SitePreview site, SiteCatalog catalog, FailoverOptions option
 
   void print(Terminal terminal) {
     totalLoss(site.groups())
-        .filter(_ -> !byPlan().isEmpty())
+        .filter(loss -> !byPlan().isEmpty() || loss.since() != null)
         .ifPresent(
             loss ->
-                terminal.warning(DataLossText.LABEL + DataLossText.of(loss, Instant.now(), false)));
+                terminal.warning(
+                    DataLossText.LABEL + DataLossText.of(loss, ServerClock.LATEST.now(), false)));
     byPlan().forEach((plan, groups) -> print(terminal, plan, groups));
     if (!options.ignorePlans) {
       catalog
@@ -177,14 +183,13 @@ record PlanPreview(SitePreview site, SiteCatalog catalog, FailoverOptions option
                     .map(stage -> names(stage.groups(), id -> id))
                     .collect(Collectors.joining(", then "))));
     for (SiteRecovery.Approval approval : approvals(plan, groups)) {
-      String what =
-          "the approval %s by %s"
-              .formatted(approval.step(), UserText.line(String.join(" or ", approval.users())));
+
       terminal.warning(
           options.isUnattended()
               ? "Plan %s skips %s, because of %s"
-                  .formatted(plan.name(), what, options.unattendedFlag())
-              : "Plan %s will wait for %s".formatted(plan.name(), what));
+                  .formatted(plan.name(), RunAdvice.described(approval), options.unattendedFlag())
+              : "Plan %s will wait for %s"
+                  .formatted(plan.name(), RunAdvice.awaited(approval, user.get())));
     }
     plan.problem()
         .ifPresent(

@@ -1,7 +1,9 @@
 package io.siterecovery.pgctl.failover.site;
 
 import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.DataLosses;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.pgctl.cluster.ServerClock;
 import io.siterecovery.pgctl.failover.site.GroupResult.State;
 import io.siterecovery.pgctl.operation.CommandPrompt;
 import io.siterecovery.pgctl.operation.FailoverOptions;
@@ -11,9 +13,13 @@ import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.Group;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 /**
  * What the parallel watches of a command with {@code --all} share: the terminal and the timeout.
@@ -26,6 +32,7 @@ final class SiteDisplay implements AutoCloseable {
   private final Terminal terminal;
   private final int groups;
   private final Set<String> ended = ConcurrentHashMap.newKeySet();
+  private final Queue<FailoverStatus> completed = new ConcurrentLinkedQueue<>();
 
   SiteDisplay(FailoverOptions options, int groups) {
     this.options = options;
@@ -58,11 +65,8 @@ final class SiteDisplay implements AutoCloseable {
       terminal.failure(group + ": " + FailoverSummary.plain(end));
       return;
     }
-    String details =
-        " ("
-            + printer.elapsed().toSeconds()
-            + " s)"
-            + (end.dataLoss() == null ? "" : ". " + DataLossText.sentence(end));
+    completed.add(end);
+    String details = " (" + printer.elapsed().toSeconds() + " s)";
     if (result.isComplete()) {
       terminal.success(
           group
@@ -81,6 +85,20 @@ final class SiteDisplay implements AutoCloseable {
                 preview.vms().stream()
                     .noneMatch(one -> one.name().equals(vm.name()) && !one.why().isEmpty()))
         .forEach(vm -> FailoverSummary.printNotRecovered(terminal, vm));
+  }
+
+  /** One statement for all groups. Each Failover has its own. */
+  void printDataLoss() {
+    List<FailoverStatus.DataLoss> losses =
+        completed.stream().flatMap(end -> Stream.ofNullable(end.dataLoss())).toList();
+    boolean partial = completed.stream().anyMatch(end -> !Outcome.notRecovered(end).isEmpty());
+    if (!losses.isEmpty()) {
+      terminal.sentence(
+          "",
+          "  ",
+          DataLossText.LABEL
+              + DataLossText.of(DataLosses.total(losses), ServerClock.LATEST.now(), partial));
+    }
   }
 
   Optional<Duration> timeLeft() {

@@ -8,10 +8,12 @@ import io.siterecovery.pgctl.operation.FailoverSummary;
 import io.siterecovery.pgctl.operation.SourceConfirmation;
 import io.siterecovery.pgctl.operation.VmPreview;
 import io.siterecovery.pgctl.operation.VmPreview.Kind;
+import io.siterecovery.pgctl.output.Question;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.overview.Overview;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Prints the per-VM preview of a command with {@code --all}, and asks for a single confirmation.
@@ -80,8 +83,19 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
       terminal.failure(vms(Kind.BLOCKED) + " cannot be " + done() + ":");
       causes(terminal, Kind.BLOCKED);
     }
-    groups.forEach(
-        preview -> FailoverSummary.warn(terminal, preview.group().namespace(), preview.vms()));
+    for (GroupPreview preview : groups) {
+      FailoverSummary.warn(terminal, preview.group().namespace(), preview.vms());
+      preview.vms().stream()
+          .filter(vm -> !vm.disksLeftBehind().isEmpty())
+          .forEach(
+              vm ->
+                  terminal.warning(
+                      "%s/%s will start without these disks, which do not fail over: %s"
+                          .formatted(
+                              preview.group().namespace(),
+                              vm.name(),
+                              String.join(", ", vm.disksLeftBehind()))));
+    }
     plans.print(terminal);
   }
 
@@ -108,24 +122,46 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
         .collect(Collectors.joining(", "));
   }
 
-  /** Prints each cause once for the VMs of a group that share it. */
+  /**
+   * Prints each cause once. While a site is unhealthy, refusals with the same reason have that one
+   * cause, although each names its own disks.
+   */
   private void causes(Terminal terminal, Kind kind) {
-    List<String> causes = new ArrayList<>();
+    Map<String, String> texts = new LinkedHashMap<>();
+    Map<String, Map<String, List<String>>> affected = new HashMap<>();
     for (GroupPreview preview : groups) {
-      Map<String, List<String>> byCause = new LinkedHashMap<>();
       for (VmPreview vm : preview.vms(kind)) {
         String why = vm.why().isEmpty() ? preview.refusal() : vm.why();
-        byCause.computeIfAbsent(why, _ -> new ArrayList<>()).add(vm.name());
+        String cause =
+            vm.why().isEmpty()
+                    && !preview.reason().isEmpty()
+                    && !overview.allHealthy()
+                    && !route.emergency()
+                ? preview.reason()
+                : why;
+        texts.putIfAbsent(cause, kind == Kind.WAITING ? why.lines().findFirst().orElse("") : why);
+        affected
+            .computeIfAbsent(cause, _ -> new LinkedHashMap<>())
+            .computeIfAbsent(preview.group().id(), _ -> new ArrayList<>())
+            .add(vm.name());
       }
-      byCause.forEach(
-          (why, vms) ->
-              causes.add(
-                  "%s (%s): %s"
-                      .formatted(
-                          preview.group().id(),
-                          UserText.names(vms, name -> name),
-                          kind == Kind.WAITING ? why.lines().findFirst().orElse("") : why)));
     }
+    List<String> causes = new ArrayList<>();
+    texts.forEach(
+        (cause, text) -> {
+          List<Map.Entry<String, List<String>>> all =
+              List.copyOf(affected.getOrDefault(cause, Map.of()).entrySet());
+          causes.add(
+              "%s (%s): %s%s"
+                  .formatted(
+                      all.getFirst().getKey(),
+                      UserText.names(all.getFirst().getValue(), name -> name),
+                      text,
+                      all.size() == 1
+                          ? ""
+                          : "\nThe same applies to "
+                              + UserText.names(all.subList(1, all.size()), Map.Entry::getKey)));
+        });
     causes.stream().limit(MAX_CAUSES).forEach(cause -> terminal.sentence("  - ", "    ", cause));
     if (causes.size() > MAX_CAUSES) {
       terminal.println(
@@ -146,7 +182,7 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
    * @return empty if the user declined, or there is no terminal
    */
   Optional<Consent> consent(
-      FailoverOptions options, Terminal terminal, Predicate<String> question) {
+      FailoverOptions options, Terminal terminal, Predicate<Question> question) {
     boolean loses = groups.stream().anyMatch(preview -> preview.mayLoseData(options.force));
     if (options.acceptLoss || (options.yes && !loses)) {
       return Optional.of(new Consent(options.force, options.acceptLoss));
@@ -156,7 +192,8 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
       return Optional.of(new Consent(false, false));
     }
     boolean confirms = size(Kind.NEEDS_CONFIRMATION) > 0;
-    if (confirms && terminal.interactive()) {
+    boolean vouches = confirms && !options.force;
+    if (vouches && terminal.interactive()) {
       SourceConfirmation.warn(terminal);
     }
     String action =
@@ -166,7 +203,12 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
                 count(vms + size(Kind.IN_PROGRESS), "VM"),
                 route.emergency() ? "on" : "to",
                 target());
-    if (question.test(confirms ? SourceConfirmation.question(confirmation(), action) : action)) {
+    Question asked =
+        vouches
+            ? Question.vouching(
+                action, source(), isSourceLost() ? "it is off" : "its unreachable nodes are off")
+            : Question.yesOrNo(action);
+    if (question.test(asked)) {
       return Optional.of(new Consent(confirms || options.force, false));
     }
     if (terminal.interactive()) {
@@ -174,9 +216,7 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
     } else {
       terminal.confirmationRequired(
           (loses ? "--accept-loss" : "--yes")
-              + (confirms && !options.force
-                  ? ", and --force to confirm that " + confirmation()
-                  : ""));
+              + (vouches ? ", and --force to confirm that " + confirmation() : ""));
     }
     return Optional.empty();
   }
@@ -185,8 +225,16 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
    * What {@code force} confirms. If the source site is reachable, only some of its nodes are lost.
    */
   String confirmation() {
-    String site = route instanceof SiteRoute.From from ? from.site() : "the source site";
-    return isSourceLost() ? site + " is off" : "the unreachable nodes are off";
+    return isSourceLost() ? source() + " is off" : "the unreachable nodes are off";
+  }
+
+  private String source() {
+    return route instanceof SiteRoute.From from
+        ? from.site()
+        : groups.stream()
+            .flatMap(preview -> Stream.ofNullable(preview.group().activeSite()))
+            .findFirst()
+            .orElse("the source site");
   }
 
   private boolean isSourceLost() {

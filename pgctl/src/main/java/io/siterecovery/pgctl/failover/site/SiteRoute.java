@@ -44,11 +44,23 @@ public sealed interface SiteRoute {
    * Away from a site that is lost or is being evacuated.
    *
    * @param to null for the other site of each group's deployment
+   * @param only null for all groups of the site
    */
-  record From(String site, @Nullable String to, boolean emergency) implements SiteRoute {
+  record From(String site, @Nullable String to, boolean emergency, @Nullable Selection only)
+      implements SiteRoute {
+
+    /** The groups that another command has chosen, and that command. */
+    public record Selection(Set<String> groups, String command) {}
+
+    public From(String site, @Nullable String to, boolean emergency) {
+      this(site, to, emergency, null);
+    }
 
     @Override
     public boolean takes(Overview overview, Group group) {
+      if (only != null) {
+        return only.groups().contains(group.id());
+      }
       String name = name(overview, group);
       if (overview.zone(group).filter(zone -> !zone.sites().contains(name)).isPresent()) {
         return false;
@@ -95,10 +107,12 @@ public sealed interface SiteRoute {
 
     @Override
     public String command() {
-      return "pgctl failover --all --from "
-          + site
-          + (to == null ? "" : " --to " + to)
-          + (emergency ? " --emergency" : "");
+      return only != null
+          ? only.command()
+          : "pgctl failover --all --from "
+              + site
+              + (to == null ? "" : " --to " + to)
+              + (emergency ? " --emergency" : "");
     }
 
     @Override
@@ -107,7 +121,7 @@ public sealed interface SiteRoute {
       if (to != null && (to.equals(site) || cluster.filter(c -> c.isCalled(to)).isPresent())) {
         throw new UsageError("--from and --to must be different clusters");
       }
-      From route = new From(cluster.map(Site::name).orElse(site), to, emergency);
+      From route = new From(cluster.map(Site::name).orElse(site), to, emergency, only);
       // With one kubeconfig, only the dry runs know the other site of a recovered group.
       boolean dryRunsKnow =
           overview.zones().isEmpty()

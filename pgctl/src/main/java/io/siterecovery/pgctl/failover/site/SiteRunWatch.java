@@ -191,6 +191,7 @@ final class SiteRunWatch {
     commands.stream().findFirst().ifPresent(first -> decisionCommands.put(waiting.name(), first));
     if (isNew(waiting.name(), String.valueOf(waiting.status().message()))) {
       terminal.warning(title + ": " + message);
+      RunAdvice.forApprovers(waiting).ifPresent(terminal::println);
       commands.forEach(command -> terminal.println("  " + command));
     }
   }

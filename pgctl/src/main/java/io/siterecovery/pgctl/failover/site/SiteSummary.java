@@ -69,7 +69,13 @@ record SiteSummary(SitePreview preview, List<GroupResult> results, List<String> 
   }
 
   private void printDecisionCommands(Terminal terminal) {
-    decisionCommands.forEach(command -> terminal.println("  To continue, run:  " + command));
+    decisionCommands.forEach(
+        command ->
+            terminal.println(
+                (command.contains(" approve ")
+                        ? "  To continue, an approver runs:  "
+                        : "  To continue, run:  ")
+                    + command));
   }
 
   private String next(UnaryOperator<String> scoped) {

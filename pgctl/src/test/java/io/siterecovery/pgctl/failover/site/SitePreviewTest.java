@@ -29,6 +29,7 @@ import io.siterecovery.pgctl.operation.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.operation.FailoverOptions;
 import io.siterecovery.pgctl.operation.Outcome;
 import io.siterecovery.pgctl.operation.VmPreview.Kind;
+import io.siterecovery.pgctl.output.Question;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.overview.Overview;
 import io.siterecovery.pgctl.resource.Group;
@@ -61,7 +62,7 @@ class SitePreviewTest {
   private final Map<String, Status> dryRuns = new HashMap<>();
   private final List<JsonNode> recoveryPlans = new ArrayList<>();
   private final List<StoredRun> runs = new ArrayList<>();
-  private final List<String> questions = new ArrayList<>();
+  private final List<Question> questions = new ArrayList<>();
 
   /** The status of a Failover from cluster1 to cluster2. */
   private record Status(ObjectNode json) {
@@ -137,7 +138,9 @@ class SitePreviewTest {
     assertThat(mixed().consent(options, terminal, questions::add))
         .contains(new Consent(true, false));
     assertThat(questions)
-        .containsExactly("Confirm that cluster1 is off. Recover 3 VMs on cluster2?");
+        .containsExactly(
+            new Question(
+                "Recover 3 VMs on cluster2? Enter cluster1 to confirm that it is off", "cluster1"));
   }
 
   @Test
@@ -146,7 +149,7 @@ class SitePreviewTest {
     SitePreview preview = preview(RECOVERY, lost(group("web", "cluster1").vm("Stopped")));
     assertThat(preview.consent(options, terminal, questions::add))
         .contains(new Consent(false, false));
-    assertThat(questions).containsExactly("Recover 1 VM on cluster2?");
+    assertThat(questions).containsExactly(Question.yesOrNo("Recover 1 VM on cluster2?"));
   }
 
   @Test
@@ -295,7 +298,8 @@ class SitePreviewTest {
             "store data, front 2 ready, 1 awaiting confirmation unknown 2 min, and 1 approval")
         .contains("- 1 other group 1 blocked")
         .contains("Plan store starts staging/shop, then staging/web")
-        .contains("Plan store will wait for the approval dba by ann or bo")
+        .contains(
+            "Plan store will wait for the approval dba by ann or bo. You are cy, and cannot give it")
         .doesNotContain("cto", "against");
   }
 
@@ -356,7 +360,7 @@ class SitePreviewTest {
     summary.print(terminal, command -> command);
     assertThat(printed())
         .endsWith(
-            "Waiting for a decision: 1 VM: staging/vm\n  To continue, run:  pgctl plan approve store-1\n");
+            "Waiting for a decision: 1 VM: staging/vm\n  To continue, an approver runs:  pgctl plan approve store-1\n");
     assertThat(summary.exitCode()).isEqualTo(6);
   }
 
@@ -415,7 +419,9 @@ class SitePreviewTest {
   }
 
   private void print(SitePreview preview) {
-    preview.print(terminal, new PlanPreview(preview, catalog(preview.overview()), options));
+    preview.print(
+        terminal,
+        new PlanPreview(preview, catalog(preview.overview()), options, () -> Optional.of("cy")));
   }
 
   private static SiteSummary summary(SitePreview preview, List<GroupResult> results) {

@@ -21,6 +21,9 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -133,6 +136,10 @@ public final class Listener extends VerticleBase {
   private void accept(HttpServerRequest http) {
     // The user must be read now, because a closed connection no longer has it.
     User certified = certified(http);
+    // Clients take the time from this header, which Go's HTTP server always sends.
+    http.response()
+        .putHeader(
+            "Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC)));
     http.body()
         .onSuccess(body -> dispatch(http, certified, body))
         .onFailure(e -> log.debug("request body lost", e));

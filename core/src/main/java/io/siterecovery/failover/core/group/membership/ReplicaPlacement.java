@@ -50,6 +50,17 @@ public final class ReplicaPlacement {
         .filter(name -> !name.isEmpty());
   }
 
+  /**
+   * Whether any node may use the disk without a replica of its own. A rule by topology may exclude
+   * the other site.
+   */
+  public boolean allowsRemoteAccess() {
+    return parameters
+        .getOrDefault("allowremotevolumeaccess", "true")
+        .strip()
+        .equalsIgnoreCase("true");
+  }
+
   public boolean isReplicated() {
     String layers = parameters.get("layerlist");
     return layers == null || layers.toLowerCase(Locale.ROOT).contains("drbd");

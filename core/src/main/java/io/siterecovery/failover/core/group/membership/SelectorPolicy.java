@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,6 +42,7 @@ import java.util.stream.Stream;
  * @param definedAt the site of the user's object; empty for the quorum cluster
  * @param vms the VMs of the namespace at a site, with their labels
  * @param selectors of all groups in the namespace
+ * @param otherGroup the other group that lists a VM
  * @param candidate the observation that the group would have with only this VM
  * @param room how many more VMs the deployment may protect
  */
@@ -52,7 +52,7 @@ public record SelectorPolicy(
     Optional<ClusterId> definedAt,
     Function<ClusterId, Listing> vms,
     Map<GroupId, VmSelector> selectors,
-    Predicate<String> isInOtherGroup,
+    Function<String, Optional<GroupId>> otherGroup,
     Function<String, GroupObservation> candidate,
     int room) {
 
@@ -107,7 +107,7 @@ public record SelectorPolicy(
     List<String> add = new ArrayList<>();
     List<UnprotectedVm> refused = new ArrayList<>();
     for (String vm : matching) {
-      if (!members.contains(vm) && !isInOtherGroup.test(vm)) {
+      if (!members.contains(vm) && otherGroup.apply(vm).isEmpty()) {
         GroupObservation alone = candidate.apply(vm);
         if (isEligible(member(alone, site.cluster()))) {
           refusal(site, alone, vm)
@@ -131,11 +131,16 @@ public record SelectorPolicy(
           .formatted(site.cluster());
     }
     return matching.stream()
-        .filter(isInOtherGroup)
+        .flatMap(
+            vm ->
+                otherGroup
+                    .apply(vm)
+                    .map(
+                        group ->
+                            "It matches VM %s, which belongs to the group %s. Remove the VM from that group, or correct the selector"
+                                .formatted(vm, group.name()))
+                    .stream())
         .findFirst()
-        .map(
-            "It matches VM %s, which belongs to another group. Remove the VM from that group, or correct the selector"
-                ::formatted)
         .orElse(
             "The VMs that it matches are exempt, are copies, are being deleted, or have not left another group yet. List them in spec.virtualMachines, or correct the selector");
   }

@@ -5,7 +5,6 @@ import io.siterecovery.events.cluster.StorageClassFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
@@ -201,14 +200,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                 .formatted(member.name(), need.kind().replaceFirst("\\..*", ""), need.name()));
       }
     }
-    member.instance().map(VirtualMachineInstanceFact::addedClaims).orElse(List.of()).stream()
-        .filter(claim -> !vm.claims().contains(claim))
-        .forEach(
-            claim ->
-                warnings.add(
-                    ("VM %s: PVC %s is hot-plugged into the running instance only and is not"
-                            + " protected; add it to the VM spec (virtctl addvolume --persist)")
-                        .formatted(member.name(), claim)));
+    warnings.addAll(unlistedDisks(member));
     for (Disk disk : member.disks()) {
       disk.sharedWith()
           .ifPresent(
@@ -321,5 +313,15 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     if (!placement.spreads() && !warnings.contains(warning)) {
       warnings.add(warning);
     }
+  }
+
+  /** A warning for each disk that a failover would leave behind. */
+  public static List<String> unlistedDisks(Member member) {
+    return member.unlistedDisks().stream()
+        .map(
+            claim ->
+                "VM %s: PVC %s is hot-plugged into the running instance only and is not protected; add it to the VM spec (virtctl addvolume --persist)"
+                    .formatted(member.name(), claim))
+        .toList();
   }
 }

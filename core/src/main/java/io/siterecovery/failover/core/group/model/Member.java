@@ -90,6 +90,20 @@ public record Member(
     return hosts;
   }
 
+  /**
+   * PVCs that are hot-plugged into the guest only. The VM does not list them, so they do not fail
+   * over.
+   */
+  public List<String> unlistedDisks() {
+    return instance
+        .filter(i -> !i.isFinal())
+        .map(VirtualMachineInstanceFact::addedClaims)
+        .orElse(List.of())
+        .stream()
+        .filter(claim -> vm.filter(spec -> !spec.claims().contains(claim)).isPresent())
+        .toList();
+  }
+
   public boolean halted() {
     return vm.filter(VirtualMachineFact::halted).isPresent();
   }

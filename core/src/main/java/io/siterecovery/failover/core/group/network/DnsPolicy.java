@@ -151,9 +151,9 @@ public final class DnsPolicy {
                             .thenComparing(request -> request.group().toString()))
                     .filter(first -> !first.group().equals(observed.group()))
                     .map(
-                        _ ->
-                            "%s belongs to another group of this deployment. Remove it from one of them"
-                                .formatted(name.name())));
+                        first ->
+                            "%s belongs to the group %s. Remove it from one of the two groups"
+                                .formatted(name.name(), first.group())));
   }
 
   private static ObjectNode object(

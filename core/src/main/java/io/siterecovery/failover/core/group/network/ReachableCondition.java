@@ -224,9 +224,37 @@ public final class ReachableCondition {
                       Reason.ROUTE_NOT_ADMITTED,
                       "%s %s is not admitted: %s"
                           .formatted(kind.kind(), ObjectSummary.name(route), why)),
-              () -> add(Reason.REACHABLE, "routes are admitted"));
+              () -> add(Reason.REACHABLE, admitted(new Route(kind, route))));
     }
     checkAbsent(kind, Reason.ROUTE_NOT_ADMITTED);
+  }
+
+  /**
+   * Clients that use the host of the other site do not arrive here, so a different one is named.
+   * The other site may be lost, and its host unknown.
+   */
+  private String admitted(Route route) {
+    String name = ObjectSummary.name(route.object());
+    List<String> hosts = route.servedHosts();
+    List<String> there =
+        observed
+            .network()
+            .at(observed.otherThan(site))
+            .of(route.kind())
+            .get(name)
+            .map(other -> new Route(route.kind(), other).servedHosts())
+            .orElse(List.of());
+    if (hosts.isEmpty() || hosts.equals(there)) {
+      return "routes are admitted";
+    }
+    return "Route %s is admitted with the host %s%s"
+        .formatted(
+            name,
+            String.join(", ", hosts),
+            there.isEmpty()
+                ? ""
+                : ", not %s as on %s"
+                    .formatted(String.join(", ", there), observed.otherThan(site)));
   }
 
   /** A user's object that served the VMs at the other site, and was not synced before they left. */

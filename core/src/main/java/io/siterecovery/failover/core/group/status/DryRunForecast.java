@@ -22,6 +22,7 @@ import io.siterecovery.model.FailoverStatusMemberProgressBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * predictions come from {@link Preflight}, which also evaluates real requests.
  */
 public final class DryRunForecast {
+
+  /** The limit of the schema. */
+  private static final int MAX_DISKS = 64;
 
   private final GroupObservation group;
   private final Site source;
@@ -143,8 +147,22 @@ public final class DryRunForecast {
                 staysOff ? true : null,
                 arrived || staysOff || outcome.equals(Forecast.BLOCKED)
                     ? null
-                    : Optional.ofNullable(warning(vm)).orElse(ifSourceIsLost.get(vm.name()))))
+                    : Optional.ofNullable(warning(vm)).orElse(ifSourceIsLost.get(vm.name())),
+                arrived ? null : disksLeftBehind(vm.name())))
         .build();
+  }
+
+  private @Nullable List<String> disksLeftBehind(String vm) {
+    List<String> disks =
+        source.member(vm).stream()
+            .flatMap(
+                member ->
+                    Stream.concat(member.unlistedDisks().stream(), member.localDiscs().stream()))
+            .distinct()
+            .sorted()
+            .limit(MAX_DISKS)
+            .toList();
+    return disks.isEmpty() ? null : disks;
   }
 
   private boolean hasArrived(Member vm) {

@@ -66,6 +66,7 @@ public final class GroupReport {
   private final DivergedVms diverged;
   private final MemberStatuses memberStatuses;
   private final SiteLossConditions siteLoss;
+  private final DownNodes downNodes;
 
   /**
    * These values are computed when they are first needed, because most decisions need only a few of
@@ -91,7 +92,9 @@ public final class GroupReport {
     this.unmoved = UnrecoveredVms.of(observed, startResources);
     this.diverged = new DivergedVms(observed);
     this.siteLoss = new SiteLossConditions(observed);
-    this.memberStatuses = new MemberStatuses(observed, replication, unmoved, diverged, siteLoss);
+    this.downNodes = new DownNodes(observed);
+    this.memberStatuses =
+        new MemberStatuses(observed, replication, unmoved, diverged, siteLoss, downNodes);
   }
 
   /** The validation errors at the active site; empty while that site is unreachable. */
@@ -339,7 +342,7 @@ public final class GroupReport {
     return status.withFindings(
         GroupFindings.of(
             new ReportedGroup(observed.group(), status, copy.spec().rpoSeconds()),
-            context(),
+            context(members),
             before.findings()));
   }
 
@@ -358,7 +361,7 @@ public final class GroupReport {
     return state.equals("OutOfSync") && complete ? "InSync" : state;
   }
 
-  private GroupFindings.Context context() {
+  private GroupFindings.Context context(List<MemberStatus> members) {
     Optional<ReplicaRebuild.Report> rebuild = ReplicaRebuild.of(observed);
     return new GroupFindings.Context(
         sites.stream().map(ClusterId::name).toList(),
@@ -370,6 +373,12 @@ public final class GroupReport {
         rebuild.stream().flatMap(report -> report.commands().stream()).toList(),
         new StorageSetup(observed).mismatch(),
         new StorageSetup(observed).unsafeClasses(),
+        downNodes.all(members),
+        downNodes.stillOutOfService(),
+        validations.activeSite().stream()
+            .flatMap(site -> site.members().stream())
+            .flatMap(member -> Validation.unlistedDisks(member).stream())
+            .toList(),
         observed.now());
   }
 

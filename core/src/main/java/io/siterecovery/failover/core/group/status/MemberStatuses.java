@@ -12,7 +12,6 @@ import io.siterecovery.failover.core.group.model.ReplicaNodes;
 import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.power.PowerPolicy;
 import io.siterecovery.failover.core.group.power.WaitingVms;
-import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.ProtectionGroupStatus.DoubleRun;
@@ -42,9 +41,10 @@ final class MemberStatuses {
       ReplicationHealth replication,
       UnrecoveredVms unmoved,
       DivergedVms diverged,
-      SiteLossConditions siteLoss) {
+      SiteLossConditions siteLoss,
+      DownNodes nodes) {
     this.siteLoss = siteLoss;
-    this.availability = new VmAvailability(observed);
+    this.availability = new VmAvailability(observed, nodes);
     this.observed = observed;
     this.replication = replication;
     this.unmoved = unmoved;
@@ -67,7 +67,7 @@ final class MemberStatuses {
             new EmergencyAftermath(observed, replication.verdict(), diverged).ranElsewhere(),
             siteLoss.byPvc());
     return site.members().stream()
-        .map(m -> member(site.cluster(), m, shared, stored.with(m.name())))
+        .map(m -> member(site, m, shared, stored.with(m.name())))
         .toList();
   }
 
@@ -81,8 +81,7 @@ final class MemberStatuses {
       Map<String, String> ranElsewhere,
       Map<String, ResourceOutlook> byPvc) {}
 
-  private MemberStatus member(
-      ClusterId site, Member member, Shared shared, List<MemberStatus> before) {
+  private MemberStatus member(Site site, Member member, Shared shared, List<MemberStatus> before) {
     WaitingVms waiting = shared.waiting();
     List<VolumeStatus> old =
         before.stream()
@@ -97,7 +96,7 @@ final class MemberStatuses {
               case BETWEEN -> member.vm().get().halted() ? "Stopping" : "Starting";
             };
     List<VolumeStatus> volumes =
-        replication.volumes(site, member.name(), old).stream()
+        replication.volumes(site.cluster(), member.name(), old).stream()
             .map(volume -> withStandby(volume, shared.byPvc().get(volume.pvc())))
             .toList();
     DivergedData oldDivergence =
@@ -108,7 +107,7 @@ final class MemberStatuses {
         .state(left.isPresent() && member.power() == Power.DOWN ? "LeftBehind" : state)
         .reason(
             left.or(() -> waiting.reason(member))
-                .or(() -> availability.writeObstacle(site, member.name()))
+                .or(() -> availability.obstacle(site, member))
                 .orElse(reason(member, state, shared.replicas())))
         .volumes(volumes.isEmpty() ? null : volumes)
         .divergence(diverged.of(member.name(), oldDivergence).orElse(null))

@@ -83,10 +83,14 @@ public final class SiteLossOutlook {
 
   /** Absent if the VMs have no disks. */
   @Nullable DataAtRisk dataAtRisk(@Nullable DataAtRisk before) {
-    return replication.volumes().isEmpty()
-        ? null
-        : DataLossExposure.of(
+    if (replication.volumes().isEmpty()) {
+      return null;
+    }
+    DataAtRisk risk =
+        DataLossExposure.of(
             resources, unresolved().findAny().isEmpty() && replication.omitted().isEmpty(), before);
+    // The last contact is worded as the loss of the whole site, which one silent node is not.
+    return active.reachable() ? new DataAtRisk(risk.bytes(), risk.since(), risk.unknown()) : risk;
   }
 
   Map<String, ResourceOutlook> byPvc() {

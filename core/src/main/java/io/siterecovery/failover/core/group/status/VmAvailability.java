@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
+import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.Role;
@@ -9,6 +10,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.power.IdleVms;
+import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.replication.Freshness;
@@ -25,11 +27,15 @@ import java.util.stream.Stream;
  */
 final class VmAvailability {
 
+  private static final String PAUSED_BY_USER = "PausedByUser";
+
   private final GroupObservation observed;
   private final Indexed<GroupVolume> volumes;
+  private final DownNodes nodes;
 
-  VmAvailability(GroupObservation observed) {
+  VmAvailability(GroupObservation observed, DownNodes nodes) {
     this.observed = observed;
+    this.nodes = nodes;
     this.volumes = Indexed.by(GroupVolume::vm, observed.replication().volumes());
   }
 
@@ -45,7 +51,13 @@ final class VmAvailability {
     if (member.power() != Power.UP) {
       return isStoppedOnPurpose(home, member) ? Availability.STOPPED : Availability.DOWN;
     }
-    if (writeObstacle(home.cluster(), vm).isPresent()) {
+    if (nodes.hostOf(home, member).isPresent()) {
+      return Availability.DOWN;
+    }
+    if (pause(member).filter(PAUSED_BY_USER::equals).isPresent()) {
+      return Availability.STOPPED;
+    }
+    if (pause(member).isPresent() || writeObstacle(home.cluster(), vm).isPresent()) {
       return Availability.CANNOT_WRITE;
     }
     return resources(vm).allMatch(resource -> isReported(home, member, resource))
@@ -53,8 +65,42 @@ final class VmAvailability {
         : Availability.UNKNOWN;
   }
 
-  /** Why a running VM cannot write at a site. */
-  Optional<String> writeObstacle(ClusterId site, String vm) {
+  /** Why a VM that KubeVirt shows at a site does not do its work there. */
+  Optional<String> obstacle(Site site, Member member) {
+    return nodes
+        .hostOf(site, member)
+        .map(node -> "its node " + node + " is down")
+        .or(
+            () ->
+                writeObstacle(site.cluster(), member.name())
+                    .map(
+                        why ->
+                            why
+                                + pause(member)
+                                    .map(reason -> ", and " + described(member, reason))
+                                    .orElse("")))
+        .or(() -> pause(member).map(reason -> described(member, reason)));
+  }
+
+  private static Optional<String> pause(Member member) {
+    return member
+        .instance()
+        .filter(VirtualMachineInstanceFact::isRunning)
+        .map(VirtualMachineInstanceFact::paused);
+  }
+
+  private String described(Member member, String pause) {
+    return switch (pause) {
+      case PAUSED_BY_USER -> "a user has paused it";
+      case "PausedIOError" ->
+          "KubeVirt has paused it after an I/O error, as when a storage pool is full. Fix that, then run: "
+              + Commands.unpause(member.name(), observed.group().namespace());
+      case VirtualMachineInstanceFact.FROZEN -> "its file systems are frozen, as for a snapshot";
+      default -> "KubeVirt has paused it (%s)".formatted(pause);
+    };
+  }
+
+  private Optional<String> writeObstacle(ClusterId site, String vm) {
     return resources(vm)
         .flatMap(resource -> current(site, resource))
         .filter(NodeReport::isInUse)

@@ -1,0 +1,165 @@
+package io.siterecovery.failover.core.group.status;
+
+import io.siterecovery.common.OutOfService;
+import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.events.drbd.ConnectionState;
+import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.status.DownNode;
+import io.siterecovery.model.Availability;
+import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds the nodes that are down at a site whose API server is reachable.
+ *
+ * <p>Kubernetes takes up to 50 seconds to mark a dead node as not ready, which is too late to page
+ * someone within a minute. So a node is suspected as soon as its agent is silent and DRBD has lost
+ * every connection to it, and is confirmed once Kubernetes agrees. Neither shows that it is off: it
+ * may only be cut off. This is for the status, and no failover relies on it.
+ */
+final class DownNodes {
+
+  private final GroupObservation observed;
+  private final Map<ClusterId, Set<String>> bySite = new HashMap<>();
+
+  DownNodes(GroupObservation observed) {
+    this.observed = observed;
+  }
+
+  /** The node that is confirmed to be down, and on which KubeVirt still shows the VM. */
+  Optional<String> hostOf(Site site, Member member) {
+    return at(site).stream()
+        .filter(node -> isConfirmed(site, node) && isOn(member, node))
+        .findFirst();
+  }
+
+  /**
+   * @param members the status of the group's VMs
+   */
+  List<DownNode> all(List<MemberStatus> members) {
+    Map<String, Availability> availability = new HashMap<>();
+    members.forEach(vm -> availability.put(vm.name(), vm.availability()));
+    return observed.sites().stream()
+        .flatMap(site -> at(site).stream().map(node -> describe(site, node, availability)))
+        .toList();
+  }
+
+  /**
+   * The nodes with replicas that are ready again, and that the taint still keeps from running
+   * anything.
+   */
+  List<Replication.Host> stillOutOfService() {
+    return observed
+        .replication()
+        .hosts()
+        .filter(
+            host ->
+                observed
+                    .site(host.cluster())
+                    .filter(Site::known)
+                    .map(site -> site.nodes().byName().get(host.node()))
+                    .filter(node -> node.ready() && node.taintKeys().contains(OutOfService.TAINT))
+                    .isPresent())
+        .toList();
+  }
+
+  private DownNode describe(Site site, String node, Map<String, Availability> availability) {
+    LocalRestart restart = new LocalRestart(observed, site, at(site));
+    boolean isActive = observed.activeSite().filter(site.cluster()::equals).isPresent();
+    Set<String> notRecovered = observed.notRecoveredAt(site.cluster());
+    List<Member> vms =
+        site.members().stream()
+            .filter(vm -> isActive && !notRecovered.contains(vm.name()))
+            .filter(
+                vm ->
+                    switch (availability.getOrDefault(vm.name(), Availability.STOPPED)) {
+                      // The taint removes a VM from its node, but it may be unable to start
+                      // anywhere else.
+                      case DOWN ->
+                          isOn(vm, node)
+                              || (hasReplica(node, observed.replication().of(Set.of(vm.name())))
+                                  && restart.isStuck(vm));
+                      case UNKNOWN -> isOn(vm, node);
+                      case RUNNING, CANNOT_WRITE, STOPPED -> false;
+                    })
+            .toList();
+    return new DownNode(
+        node,
+        site.cluster().name(),
+        isConfirmed(site, node),
+        hasReplica(node, observed.replication()),
+        site.members().stream()
+            .flatMap(vm -> vm.disks().stream())
+            .noneMatch(Member.Disk::isOfDrbdOperator),
+        vms.stream().map(Member::name).toList(),
+        vms.isEmpty() ? Optional.empty() : restart.obstacle(vms));
+  }
+
+  private static boolean hasReplica(String node, Replication replication) {
+    return replication.volumes().stream()
+        .flatMap(volume -> volume.resource().stream())
+        .flatMap(resource -> replication.reportsOf(resource).stream())
+        .anyMatch(report -> report.node().equals(node) && report.hasDisk());
+  }
+
+  /** A running VM also has a pod on the target of a live migration. */
+  private static boolean isOn(Member member, String node) {
+    return member
+        .instance()
+        .filter(VirtualMachineInstanceFact::isRunning)
+        .map(vmi -> node.equals(vmi.node()))
+        .orElseGet(() -> member.guestHosts().contains(node));
+  }
+
+  private Set<String> at(Site site) {
+    return site.known() ? bySite.computeIfAbsent(site.cluster(), _ -> find(site)) : Set.of();
+  }
+
+  private Set<String> find(Site site) {
+    Set<String> silent = new TreeSet<>();
+    site.members().forEach(member -> silent.addAll(member.guestHosts()));
+    silent.remove("");
+    observed
+        .replication()
+        .hosts()
+        .filter(host -> host.cluster().equals(site.cluster()))
+        .forEach(
+            host -> {
+              if (host.heartbeat() instanceof Replication.Heartbeat.Received last
+                  && Freshness.REPORT.isAlive(last.appendedAt(), observed.now())) {
+                silent.remove(host.node());
+              } else {
+                silent.add(host.node());
+              }
+            });
+    silent.removeIf(
+        node -> {
+          List<DrbdResourceState.Peer> links =
+              observed.replication().reports().stream()
+                  .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
+                  .flatMap(report -> report.state().peers().stream())
+                  .filter(peer -> peer.name().equals(node))
+                  .toList();
+          return links.stream().anyMatch(peer -> peer.connection().is(ConnectionState.CONNECTED))
+              || (links.isEmpty() && !isConfirmed(site, node));
+        });
+    return silent;
+  }
+
+  private static boolean isConfirmed(Site site, String node) {
+    NodeFact fact = site.nodes().byName().get(node);
+    return fact == null ? !site.nodes().byName().isEmpty() : !fact.ready();
+  }
+}

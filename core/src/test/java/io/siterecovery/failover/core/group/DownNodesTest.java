@@ -1,0 +1,186 @@
+package io.siterecovery.failover.core.group;
+
+import static io.siterecovery.failover.core.Fixtures.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.failover.core.fit.Nodes;
+import io.siterecovery.failover.core.proof.Layout;
+import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.model.Availability;
+import io.siterecovery.model.Finding;
+import io.siterecovery.model.ProtectionGroupStatus;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a group reports about a node that is down, and about a guest that does no work. */
+class DownNodesTest extends GroupScene {
+
+  private static final Instant DEATH = NOW.minusSeconds(11);
+
+  private final Layout layout = new Layout("a1 b1");
+
+  DownNodesTest() {
+    settled();
+    source.host = "a1";
+    source.attachedTo = "a1";
+    layout.quorum = "off";
+    source.nodes = nodes(Map.of("a1", false, "a2", true));
+    target.nodes = nodes(Map.of("b1", true));
+  }
+
+  @Test
+  void a_dead_node_is_named_with_its_vms_and_nothing_else_is_blamed() {
+    layout.powerOff(DEATH);
+    assertThat(problems())
+        .singleElement()
+        .satisfies(
+            finding -> {
+              assertThat(finding.severity() + " " + finding.message())
+                  .isEqualTo("Critical a1 is down, with 1 VM: production/vm");
+              assertThat(Objects.requireNonNull(finding.action()).target()).isEqualTo("cluster1");
+            });
+    assertThat(availability()).isEqualTo(Availability.DOWN);
+  }
+
+  @Test
+  void it_is_reported_before_kubernetes_agrees_but_its_vms_are_not_said_to_be_down() {
+    layout.powerOff(DEATH);
+    source.nodes = nodes(Map.of("a1", true, "a2", true));
+    assertThat(problems())
+        .extracting(Finding::message)
+        .containsExactly("a1 has stopped answering, with 1 VM: production/vm");
+    assertThat(availability()).isEqualTo(Availability.UNKNOWN);
+  }
+
+  @Test
+  void a_node_whose_replicas_are_connected_is_not_down() {
+    layout.heartbeats.put("a1", new Replication.Heartbeat.Received("run-1", DEATH, true));
+    assertThat(problems())
+        .extracting(Finding::reason)
+        .doesNotContain("HostLost", "ReplicaNodeLost");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "asynchronous, may lack recent writes",
+    "cut first, may lack recent writes",
+    "no quorum, without a forced promotion",
+    "only node, no other node of cluster1 can run"
+  })
+  void a_restart_that_could_lose_writes_or_cannot_work_becomes_a_failover(
+      String fault, String why) {
+    layout.powerOff(DEATH);
+    switch (fault) {
+      case "asynchronous" -> layout.protocol = "A";
+      case "cut first" -> layout.cut();
+      case "no quorum" -> layout.withoutQuorum.add("b1");
+      default -> source.nodes = nodes(Map.of("a1", false));
+    }
+    Finding finding = problems().getFirst();
+    assertThat(Objects.requireNonNull(finding.action()).target()).isEqualTo("cluster2");
+    assertThat(finding.details())
+        .singleElement()
+        .asString()
+        .contains("has to fail over to cluster2", why);
+  }
+
+  @Test
+  void a_vm_that_finds_no_node_after_the_taint_stays_with_its_cause() {
+    layout.powerOff(DEATH);
+    source.host = "";
+    source.instancePhase = "Scheduling";
+    source.printableStatus = "ErrorUnschedulable";
+    assertThat(problems())
+        .singleElement()
+        .satisfies(
+            finding ->
+                assertThat(Objects.requireNonNull(finding.action()).target())
+                    .isEqualTo("cluster2"));
+  }
+
+  @Test
+  void a_dead_standby_node_is_a_warning_that_offers_its_replacement() {
+    layout.cut().heartbeats.put("b1", new Replication.Heartbeat.Received("run-1", DEATH, true));
+    source.nodes = nodes(Map.of("a1", true));
+    target.nodes = nodes(Map.of("b1", false, "b2", true));
+    assertThat(problems())
+        .singleElement()
+        .satisfies(
+            finding -> {
+              assertThat(finding.severity() + " " + finding.message())
+                  .isEqualTo("Warning b1 is down, with replicas of 1 group: production/web-tier");
+              assertThat(Objects.requireNonNull(finding.action()).type()).isEqualTo("ReplaceNode");
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PausedIOError, CANNOT_WRITE, virtctl unpause vmi vm -n production",
+    "PausedByMigrationMonitor, CANNOT_WRITE, KubeVirt has paused it",
+    "Frozen, CANNOT_WRITE, file systems are frozen",
+    "PausedByUser, STOPPED, a user has paused it"
+  })
+  void a_paused_guest_does_not_count_as_running(
+      String pause, Availability expected, String reason) {
+    source.pausedBy = pause;
+    assertThat(availability()).isEqualTo(expected);
+    assertThat(Objects.requireNonNull(status().virtualMachines()).getFirst().reason())
+        .contains(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"", "Pending", "Scheduling", "Scheduled", "WaitingForSync", "Unknown", "Failed"})
+  void no_other_phase_counts_as_running(String phase) {
+    source.instancePhase = phase;
+    assertThat(availability()).isEqualTo(Availability.DOWN);
+  }
+
+  @Test
+  void a_disk_that_would_stay_behind_is_a_finding() {
+    source.addedClaims = List.of("scratch");
+    assertThat(status().findings())
+        .filteredOn(finding -> finding.reason().equals("UnprotectedDisk"))
+        .singleElement()
+        .satisfies(
+            finding ->
+                assertThat(finding.details()).singleElement().asString().contains("PVC scratch"));
+  }
+
+  private ProtectionGroupStatus status() {
+    replication = layout.replication();
+    return statuses().getFirst().status();
+  }
+
+  private @Nullable Availability availability() {
+    return Objects.requireNonNull(status().virtualMachines()).getFirst().availability();
+  }
+
+  /** The scene's storage class always has a finding of its own. */
+  private List<Finding> problems() {
+    return Objects.requireNonNull(status().findings()).stream()
+        .filter(
+            one ->
+                !one.severity().equals(Finding.INFO)
+                    && !Set.of("UnsafeStorageClass", "ReplicationMismatch").contains(one.reason()))
+        .toList();
+  }
+
+  private static Nodes nodes(Map<String, Boolean> ready) {
+    Map<String, NodeFact> facts = new HashMap<>();
+    ready.forEach(
+        (name, isReady) ->
+            facts.put(name, new NodeFact(meta(name, Map.of()), isReady, false, List.of())));
+    return new Nodes(facts, Set.of());
+  }
+}
