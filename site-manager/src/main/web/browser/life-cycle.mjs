@@ -393,16 +393,20 @@ const steps = {
     await allGroupsReady(page, 'cluster1', 3);
   },
 
-  /** The restart needs the user's own rights at the site. */
+  /** The disk of web-vm-1 must be asynchronous, so that its group fails over. The restart of the others needs the user's own rights at the site. */
   async loseNode(page) {
     const hostOf = async () => (await stored('cluster1', 'vmi vm-database -n default')).status.nodeName;
     const node = await hostOf();
+    await allGroupsReady(page, 'cluster1', 2);
     await sandbox('power', 'off', node);
     await visit(page, 'Overview');
     await see(page, `${node} is down, with`);
+    await see(page, 'VMs are down in 1 other deployment');
     await inspect(page, 'overview-node-down');
     await click(page, 'Recover VMs');
     await page.getByLabel(`Enter ${node} to confirm that it is powered off`).fill(node);
+    await see(page, 'To fail over to cluster2, with all their VMs: production/front');
+    await row(page, 'web-vm-1').waitFor();
     await inspect(page, 'node-dialog');
     await click(page.getByRole('dialog'), 'Recover VMs');
     await see(page, 'Fail over to cluster2 instead, or ask an administrator');
@@ -412,10 +416,11 @@ const steps = {
     await see(page, `${node} is down, with replicas of`);
     await page.locator('[data-severity=Critical]').first().waitFor({ state: 'detached' });
     assert.notEqual(await hostOf(), node);
+    assert.ok((await runningVms('cluster2', 'production')).includes('web-vm-1'));
     await sandbox('power', 'on', node);
     await see(page, `${node} is running again`);
     await kubectl('cluster1', `taint node ${node} node.kubernetes.io/out-of-service-`);
-    await allGroupsReady(page, 'cluster1', 3);
+    await allGroupsReady(page, 'cluster1', 1);
   },
 
   /** The link fails before the site, so that the site has writes that the other never gets. */

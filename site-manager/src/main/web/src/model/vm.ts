@@ -66,8 +66,9 @@ function requestOf({ name, object: { meta, status = {} } }: Resource<'Protection
 }
 
 function protectionOf(siteLoss: Verdict, availability: Availability): Vm['protection'] {
+  if (availability === 'Down' || availability === 'CannotWrite') return 'At risk';
   if (isRecoverable(siteLoss)) return availability === 'Unknown' ? 'Unknown' : 'Protected';
-  return siteLoss.tone === 'unknown' && availability !== 'Down' ? 'Unknown' : 'At risk';
+  return siteLoss.tone === 'unknown' ? 'Unknown' : 'At risk';
 }
 
 /** The objects of each VM at both sites, sorted by its ID. */

@@ -47,7 +47,9 @@ export function FindingList({ findings }: { findings: Finding[] }) {
                       size="sm"
                       variant={
                         finding.action && finding.action.type !== 'Explain' && severity === 'Critical'
-                          ? 'secondary'
+                          ? finding.action.type === 'RecoverNode'
+                            ? 'danger'
+                            : 'secondary'
                           : 'link'
                       }
                       action={action}

@@ -69,10 +69,10 @@ function SiteMove({ source, target, emergency }: { source: Site; target: Site; e
           {isRunning && !checksEarly ? (
             <div>
               <Button variant="secondary" onClick={() => setChecksEarly(true)}>
-                Check the remaining{' '}
+                Check{' '}
                 {count(
                   sum(waiting, (part) => part.remaining.length),
-                  'group',
+                  'remaining group',
                 )}
               </Button>
             </div>

@@ -21,6 +21,8 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
+import io.siterecovery.events.drbd.RoutedBeats;
+import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.SampleTenant;
@@ -82,6 +84,39 @@ class ReplicationsTest {
             Optional.empty(),
             Optional.empty());
     assertThat(replication(unreachable).outOfService()).isEmpty();
+  }
+
+  @Test
+  void the_last_report_of_a_node_counts_until_it_is_given_up_and_no_replica_lists_it() {
+    view.applyDrbd(
+        SOURCE.name(),
+        "n1",
+        RESOURCE,
+        new RoutedDrbdState(SOURCE.name(), "site1", 1, NOW, state("n1", "n2")));
+    view.applyHeartbeats(
+        new RoutedBeats(
+            TARGET.name(), "site2", Map.of("n2", new RoutedBeat(1, NOW, "run-1", 1, true, null))));
+    node(TARGET, "n2");
+    node(
+        SOURCE,
+        "n1",
+        new NodeFact(META, false, false, List.of("node.kubernetes.io/out-of-service:NoExecute")));
+    emit(ConnectionState.CONNECTING);
+    assertThat(replication().reportsOf(RESOURCE, SOURCE))
+        .as("its peer still waits for it")
+        .hasSize(1);
+
+    view.applyDrbd(
+        TARGET.name(),
+        "n2",
+        RESOURCE,
+        new RoutedDrbdState(TARGET.name(), "site2", 2, NOW, state("n2", "n3")));
+    assertThat(replication().reportsOf(RESOURCE, SOURCE)).isEmpty();
+
+    node(SOURCE, "n1", new NodeFact(META, false, false, List.of()));
+    assertThat(replication().reportsOf(RESOURCE, SOURCE))
+        .as("nobody has vouched for it")
+        .hasSize(1);
   }
 
   @Test

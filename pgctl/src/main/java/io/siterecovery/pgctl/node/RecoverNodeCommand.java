@@ -267,7 +267,7 @@ final class RecoverNodeCommand implements Callable<Integer> {
     }
     if (!waiting.isEmpty()) {
       terminal.failure(
-          "Timed out waiting for the VMs of %s. To see why, run: pgctl status"
+          "Timed out waiting for the VMs of %s. To see why, run pgctl status. To fail them over instead, add --to with the other site"
               .formatted(UserText.names(waiting, Group::id)));
       return Outcome.TIMED_OUT.code();
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 record Cause(List<StatusAdvice> findings) {
 
   private static final Set<String> SHARED = Set.of("Site", "Node");
+  private static final Pattern COUNT = Pattern.compile("\\d (VM|group)");
 
   static List<Cause> of(List<StatusAdvice> all) {
     Map<Object, List<StatusAdvice>> byCause = new LinkedHashMap<>();
@@ -33,6 +35,12 @@ record Cause(List<StatusAdvice> findings) {
       return List.of(finding.key(), finding.message());
     }
     return finding.reason().equals("ReplicaNodeLost") ? "HostLost/" + about.id() : finding.key();
+  }
+
+  /** Each deployment counts its own VMs, so equal counts on one line would read as the total. */
+  private static Object lineOf(StatusAdvice advice) {
+    String message = advice.finding().message();
+    return COUNT.matcher(message).find() ? List.of(message, advice.deployment()) : message;
   }
 
   Finding worst() {
@@ -54,12 +62,8 @@ record Cause(List<StatusAdvice> findings) {
    * @param namesDeployments whether the user sees more than one
    */
   List<String> lines(boolean namesDeployments) {
-    Map<String, List<String>> byMessage = new LinkedHashMap<>();
-    findings.forEach(
-        one ->
-            byMessage
-                .computeIfAbsent(one.finding().message(), _ -> new ArrayList<>())
-                .addAll(one.deployment().stream().toList()));
+    Map<Object, List<StatusAdvice>> byLine = new LinkedHashMap<>();
+    findings.forEach(one -> byLine.computeIfAbsent(lineOf(one), _ -> new ArrayList<>()).add(one));
     List<String> lines = new ArrayList<>();
     List<StatusAdvice> outages = findings.stream().filter(StatusAdvice::isOutage).toList();
     if (outages.size() > 1 && worst().about() != null) {
@@ -73,13 +77,14 @@ record Cause(List<StatusAdvice> findings) {
                       outages.stream().map(StatusAdvice::deployment).distinct().count(),
                       "deployment")));
     }
-    byMessage.forEach(
-        (message, deployments) ->
-            lines.add(
-                (namesDeployments && !deployments.isEmpty()
-                        ? "[" + UserText.names(deployments, name -> name) + "] "
-                        : "")
-                    + message));
+    for (List<StatusAdvice> same : byLine.values()) {
+      List<String> deployments = same.stream().flatMap(one -> one.deployment().stream()).toList();
+      lines.add(
+          (namesDeployments && !deployments.isEmpty()
+                  ? "[" + UserText.names(deployments, name -> name) + "] "
+                  : "")
+              + same.getFirst().finding().message());
+    }
     asSevere().flatMap(one -> one.lines().stream().skip(1)).distinct().forEach(lines::add);
     return lines;
   }

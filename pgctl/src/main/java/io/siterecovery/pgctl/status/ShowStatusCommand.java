@@ -55,7 +55,7 @@ public final class ShowStatusCommand implements Callable<Integer> {
                         held ->
                             StatusAdvice.of(held.finding(), overview, Optional.empty())
                                 .then(
-                                    "Check the other site and release them",
+                                    "Release them, after pgctl has checked that the other site does not run them",
                                     "pgctl release " + held.site().name())),
                 StatusAdvice.of(overview, clusters.namespace).stream())
             .sorted(StatusAdvice.BY_SEVERITY)

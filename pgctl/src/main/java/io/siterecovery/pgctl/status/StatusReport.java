@@ -19,14 +19,17 @@ import io.siterecovery.pgctl.overview.Overview;
 import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.Timestamps;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,7 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
   private static final String NONE = "-";
   private static final String OK = "OK";
   private static final String UNKNOWN = "Unknown";
+  private static final Pattern EMERGENCY = Pattern.compile("--emergency|node recover");
 
   /**
    * Warnings that a recovery would fail now. They are not red, because no VM is down, but scripts
@@ -103,6 +107,9 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
     if (isAtLostSite(group)) {
       return "SiteDown";
     }
+    if (heldVms(group) > 0) {
+      return "VmsHeld";
+    }
     if (overview.isStale(group) || group.status().findings() == null) {
       return UNKNOWN;
     }
@@ -122,7 +129,19 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
     return group
         .available()
         .filter(
-            _ -> FrozenGroups.isFrozen(group) || !(overview.isStale(group) || isAtLostSite(group)));
+            _ -> FrozenGroups.isFrozen(group) || !(overview.isStale(group) || isAtLostSite(group)))
+        .map(reported -> Math.min(reported, group.size() - heldVms(group)));
+  }
+
+  /** They were just read from the site, so they override the control plane's last report. */
+  private long heldVms(Group group) {
+    return findings.stream()
+        .map(StatusAdvice::finding)
+        .filter(one -> one.reason().equals("VmsHeld"))
+        .flatMap(one -> one.subjects().stream())
+        .filter(vm -> group.namespace().equals(vm.namespace()) && group.names().contains(vm.name()))
+        .distinct()
+        .count();
   }
 
   private String current(Group group, String value) {
@@ -161,6 +180,14 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
         !critical.isEmpty()
             && terminal.redraws()
             && overview.groups().size() > MAX_GROUPS_IN_OUTAGE);
+    if (critical.stream()
+        .flatMap(cause -> cause.nextSteps().stream())
+        .anyMatch(next -> EMERGENCY.matcher(next.command()).find())) {
+      terminal.sentence(
+          "",
+          "",
+          "Under EMERGENCY, Unattended means that no confirmation is needed, not that a failover has started. pgctl shows the data loss before it asks to continue.");
+    }
     List<Cause> others = byUrgency.getOrDefault(false, List.of());
     if (!others.isEmpty()) {
       terminal.println("");
@@ -257,6 +284,19 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
         : "Healthy";
   }
 
+  private @Nullable Instant shownSince(SiteStatus site) {
+    return findings.stream()
+        .map(StatusAdvice::finding)
+        .filter(
+            one ->
+                shownStatus(site).equals("NodeDown")
+                    && DownNode.siteOf(one).filter(site.name()::equals).isPresent())
+        .map(Finding::since)
+        .filter(Objects::nonNull)
+        .min(Comparator.naturalOrder())
+        .orElse(site.since());
+  }
+
   /**
    * The replicas of a lost site are out of sync, which says nothing about what a recovery would
    * lose.
@@ -267,9 +307,8 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
             .map(ProtectionGroupStatus.DataAtRisk::lastContact)
             .filter(FailoverStatus.LastContact::inSync)
             .isPresent();
-    return isAtLostSite(group) && wasInSync
-        ? "WasInSync"
-        : group.statusValue(ProtectionGroupStatus::syncState);
+    String reported = group.statusValue(ProtectionGroupStatus::syncState);
+    return isAtLostSite(group) && (wasInSync || reported.equals("InSync")) ? "WasInSync" : reported;
   }
 
   private Table clusterTable() {
@@ -281,7 +320,7 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
           reply.site().role().value(),
           reply.access(),
           status.map(this::shownStatus).orElse(NONE),
-          status.map(SiteStatus::since).map(Timestamps::ago).orElse(NONE));
+          status.map(this::shownSince).map(Timestamps::ago).orElse(NONE));
     }
     return table;
   }

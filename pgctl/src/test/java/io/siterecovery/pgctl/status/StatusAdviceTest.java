@@ -178,7 +178,8 @@ class StatusAdviceTest {
         .startsWith(
             """
         ✗ n1 is down, with 2 VMs in 2 deployments
-          [b, c] n1 is down, with 1 VM
+          [b] n1 is down, with 1 VM
+          [c] n1 is down, with 1 VM
           [a] n1 is down, with replicas
           Make sure that n1 is off, then recover its VMs:  pgctl node recover n1
         """)

@@ -188,9 +188,12 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
       added.disk = "Inconsistent";
       added.notifyPeers();
       resource.event();
-      Optional.of(source.get().linkTo(added))
-          .filter(PeerLink::connected)
-          .ifPresent(resource.resyncs::start);
+      added
+          .connectedLinks()
+          .filter(link -> link.peer.upToDate())
+          .map(PeerLink::back)
+          .toList()
+          .forEach(resource.resyncs::start);
     } else {
       resource.bringUp(added);
     }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +34,6 @@ class ConsoleE2E {
           "failover-dialog-desktop",
           "site-manager-run",
           "run-waiting-desktop",
-          "site-manager-node",
-          "node-dialog-desktop",
           "site-manager-recovery",
           "recovery-review-desktop");
 
@@ -44,10 +43,18 @@ class ConsoleE2E {
   void the_whole_life_cycle_works_without_a_terminal() throws Exception {
     walk(
         "--layout=auto",
-        "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite loseNode deleteGroup replaceSite");
+        "onboard protect protectAtSite editGroup test failBack views sites plan runPlan failBackSelected loseSite recover splitBrain failBackSite deleteGroup replaceSite");
     for (Map.Entry<String, String> picture : PICTURES.entrySet()) {
       SiteManagerPage.keepPicture(picture.getValue(), picture.getKey());
     }
+  }
+
+  @Test
+  void one_button_restarts_or_fails_over_the_vms_of_a_dead_node() throws Exception {
+    walk(
+        "--layout=no-quorum --layout=production/web-vm-1=no-quorum+protocol-a",
+        "protect protectAtSite loseNode");
+    SiteManagerPage.keepPicture("node-dialog-desktop", "site-manager-node");
   }
 
   @Test
@@ -55,16 +62,19 @@ class ConsoleE2E {
     walk("--storage=drbd-operator", "replicate");
   }
 
-  private void walk(String storage, String steps) throws Exception {
+  private void walk(String options, String steps) throws Exception {
     assumeThat(SiteManagerPage.missing()).isEmpty();
     Path log = dir.resolve("quickstart.log");
     Path state = dir.resolve("state");
     Process quickstart =
         new ProcessBuilder(
-                HOME.resolve("quickstart").toString(),
-                storage,
-                "--drbd-timeout-seconds=2",
-                "--state=" + state)
+                Stream.concat(
+                        Stream.of(
+                            HOME.resolve("quickstart").toString(),
+                            "--drbd-timeout-seconds=2",
+                            "--state=" + state),
+                        Stream.of(options.split(" ")))
+                    .toList())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();

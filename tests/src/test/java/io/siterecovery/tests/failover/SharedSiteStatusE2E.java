@@ -126,7 +126,8 @@ class SharedSiteStatusE2E {
         "VMs are held",
         () ->
             assertThat(views.pgctl.type("status").text())
-                .startsWith("✗ 2 VMs cannot start on cluster1"));
+                .startsWith("✗ 2 VMs cannot start on cluster1")
+                .containsPattern("production/shop .* [0?]/1 .* VmsHeld"));
     views.follow("release cluster1");
     views.sample("they are released", () -> assertThat(views.writingVms("-A")).isEqualTo(4));
     in.world.controlPlane().revive();
@@ -172,6 +173,10 @@ class SharedSiteStatusE2E {
         .containsPattern("production/shop +prod +1 ready +none")
         .contains("4 of 4 VMs recovered");
     views.expect("the site is recovered", 4, "SiteDown");
+    assertThat(views.pgctl.type("status").text())
+        .doesNotContain("✗")
+        .contains(
+            "[prod] 2 VMs are running on cluster2", "[staging] 2 VMs are running on cluster2");
 
     in.world.cutReplication();
     in.world.powerOn("cluster1");

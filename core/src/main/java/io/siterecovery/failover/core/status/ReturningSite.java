@@ -96,7 +96,7 @@ final class ReturningSite {
                             .formatted(
                                 UserText.count(behind.size(), "group"),
                                 UserText.names(behind, group -> group.id().toString()))
-                        : "Wait until it has started: "
+                        : "Wait until it has started. So far: "
                             + items(site.witnesses()).collect(Collectors.joining("; "))))
             .withAction(
                 state.areSitesHealthy() && state.runs().isEmpty() && state.failovers().isEmpty()

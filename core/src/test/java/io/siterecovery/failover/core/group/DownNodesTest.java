@@ -75,6 +75,7 @@ class DownNodesTest extends GroupScene {
     "asynchronous, may lack recent writes",
     "cut first, may lack recent writes",
     "no quorum, without a forced promotion",
+    "tie-breaker, only a tie-breaker keeps the quorum",
     "only node, no other node of cluster1 can run"
   })
   void a_restart_that_could_lose_writes_or_cannot_work_becomes_a_failover(
@@ -83,6 +84,7 @@ class DownNodesTest extends GroupScene {
     switch (fault) {
       case "asynchronous" -> layout.protocol = "A";
       case "cut first" -> layout.cut();
+      case "tie-breaker" -> layout.quorum = "majority";
       case "no quorum" -> layout.withoutQuorum.add("b1");
       default -> source.nodes = nodes(Map.of("a1", false));
     }

@@ -85,12 +85,11 @@ final class DownNodes {
             .filter(
                 vm ->
                     switch (availability.getOrDefault(vm.name(), Availability.STOPPED)) {
-                      // The taint removes a VM from its node, but it may be unable to start
-                      // anywhere else.
+                      // The taint removes a VM from its node, which stays the cause until it runs
+                      // again.
                       case DOWN ->
                           isOn(vm, node)
-                              || (hasReplica(node, observed.replication().of(Set.of(vm.name())))
-                                  && restart.isStuck(vm));
+                              || hasReplica(node, observed.replication().of(Set.of(vm.name())));
                       case UNKNOWN -> isOn(vm, node);
                       case RUNNING, CANNOT_WRITE, STOPPED -> false;
                     })

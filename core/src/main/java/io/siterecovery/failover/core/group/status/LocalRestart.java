@@ -4,6 +4,7 @@ import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.fit.Usage;
@@ -49,11 +50,6 @@ record LocalRestart(GroupObservation observed, Site site, Set<String> down) {
                                 .formatted(vm.name(), site.cluster())));
   }
 
-  /** Whether a VM that is not running will stay so, as far as is known. */
-  boolean isStuck(Member vm) {
-    return missingDisk(vm).isPresent() || isUnschedulable(vm);
-  }
-
   private static boolean isUnschedulable(Member vm) {
     return vm.vm()
         .map(VirtualMachineFact::printableStatus)
@@ -95,6 +91,11 @@ record LocalRestart(GroupObservation observed, Site site, Set<String> down) {
       return Optional.of(
           "no other node of %s can attach %s".formatted(site.cluster(), volume.describe()));
     }
+    if (dependsOnTieBreaker(usable, reports, volume.number())) {
+      return Optional.of(
+          "only a tie-breaker keeps the quorum of %s, which may not survive another node joining"
+              .formatted(volume.describe()));
+    }
     boolean complete =
         reports.stream()
             .filter(report -> down.contains(report.node()))
@@ -106,6 +107,19 @@ record LocalRestart(GroupObservation observed, Site site, Set<String> down) {
         ? Optional.empty()
         : Optional.of(
             "the remaining replica of %s may lack recent writes".formatted(volume.describe()));
+  }
+
+  /**
+   * A restart adds a diskless node, which changes the tie-breakers' vote. A quorum that is lost
+   * that way does not come back.
+   */
+  private static boolean dependsOnTieBreaker(
+      List<NodeReport> usable, List<NodeReport> all, int number) {
+    DrbdResourceState.Options options = usable.getFirst().state().options();
+    boolean hasQuorum = options == null || !"off".equals(options.quorum());
+    return hasQuorum
+        && usable.size() * 2L
+            <= all.stream().filter(report -> report.disk(number).isPresent()).count();
   }
 
   private static boolean allowsRemoteAccess(Member.Disk disk) {
