@@ -21,7 +21,8 @@ function shown() {
   const all = (selector) => [...document.querySelectorAll(selector)];
   return {
     critical: all('[data-severity=Critical]').map((one) => one.dataset.reason),
-    first: all('[data-severity]')[0]?.dataset.reason, banner: all('.sr-banner')
+    first: all('[data-severity]')[0]?.dataset.reason,
+    banner: all('.sr-banner')
       .map((one) => one.innerText)
       .join(' '),
     green: all('main .sr-icon.sr-success').length,

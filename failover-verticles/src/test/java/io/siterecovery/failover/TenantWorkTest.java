@@ -198,6 +198,7 @@ class TenantWorkTest {
           return switch (method) {
             case "name", "toString" -> name;
             case "hashCode" -> name.hashCode();
+            case "credentialExpiry" -> Optional.empty();
 
             case "list" -> Future.succeededFuture(List.of());
             default -> Future.failedFuture(new KubernetesFailure(Reason.FORBIDDEN, 403, "refused"));

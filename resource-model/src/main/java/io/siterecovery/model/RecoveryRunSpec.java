@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
             + " && (!has(self.testNamespace) || self.testNamespace == oldSelf.testNamespace)"
             + " && has(self.groups) == has(oldSelf.groups) && (!has(self.groups) || self.groups == oldSelf.groups)"
             + " && has(self.partial) == has(oldSelf.partial) && (!has(self.partial) || self.partial == oldSelf.partial)"
-            + " && has(self.keep) == has(oldSelf.keep) && (!has(self.keep) || self.keep == oldSelf.keep)"
             + " && self.type == oldSelf.type"
             + " && self.targetCluster == oldSelf.targetCluster"
             + " && self.force == oldSelf.force && self.dryRun == oldSelf.dryRun",

@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Checks which verdicts on the site {@code east} are written while heartbeats come and go. */
@@ -83,9 +84,11 @@ class ZonesTest {
         answering(
             KubernetesApi.class,
             (method, arguments) ->
-                method.equals("patchStatus")
-                    ? accept((JsonPatch) arguments[3])
-                    : Future.succeededFuture());
+                switch (method) {
+                  case "patchStatus" -> accept((JsonPatch) arguments[3]);
+                  case "credentialExpiry" -> Optional.empty();
+                  default -> Future.succeededFuture();
+                });
     new Zones(SampleServices.of(view, quorum, new Decisions.Core(), time))
         .changed(ChangeBatch.EVERYTHING);
   }

@@ -26,6 +26,9 @@ final class Surface {
   private static final Pattern RULE =
       Pattern.compile("^! holds self\\.matches\\('([^'\\\\]*)'\\)$");
 
+  private static final Pattern RULE_WITH_FIELD =
+      Pattern.compile("! holds !has\\(self\\.(\\w+)\\) \\|\\| ");
+
   private final Map<String, Set<String>> subjects = new TreeMap<>();
 
   void offer(String subject, String line) {
@@ -92,9 +95,16 @@ final class Surface {
               .forEach(line -> breaks.add(subject + ": was " + line));
           after.stream()
               .filter(line -> line.startsWith(DEMAND) && !isMet(line, before))
+              .filter(line -> !isOnlyForNewField(subject, line, released))
               .forEach(line -> breaks.add(subject + ": is new: " + line));
         });
     return breaks;
+  }
+
+  /** No released object has a field that is new, so none fails a rule that applies only with it. */
+  private static boolean isOnlyForNewField(String subject, String demand, Surface released) {
+    Matcher rule = RULE_WITH_FIELD.matcher(demand);
+    return rule.lookingAt() && !released.has(subject + "." + rule.group(1));
   }
 
   /** True if everything that met the old demands meets this one. */

@@ -63,6 +63,18 @@ class SurfaceTest {
   }
 
   @Test
+  void a_new_rule_may_restrict_a_new_field_but_not_a_released_one() {
+    Surface released = Surface.read("spec\nspec.old\n");
+
+    assertThat(
+            Surface.breaks(
+                released,
+                Surface.read(
+                    "spec\n  ! holds !has(self.fresh) || false\n  ! holds !has(self.old) || false\nspec.fresh\nspec.old\n")))
+        .containsExactly("spec: is new: ! holds !has(self.old) || false");
+  }
+
+  @Test
   void a_release_promises_no_new_constructor_of_a_record() {
     Surface present = Surface.read("Spec\n  int size()\n  new()\n  new(int)\n  record\n");
 
