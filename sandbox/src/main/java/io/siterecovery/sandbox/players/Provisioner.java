@@ -42,6 +42,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
     var csi = volume.getSpec().getCsi();
     return isLinstorVolume(volume)
         || (csi != null
+            && Disk.LINSTOR.equals(csi.getDriver())
             && "true"
                 .equals(csi.getVolumeAttributes().get(Disk.LINSTOR + "/remote-access-policy")));
   }

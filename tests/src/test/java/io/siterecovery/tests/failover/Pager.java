@@ -3,7 +3,6 @@ package io.siterecovery.tests.failover;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.sun.net.httpserver.HttpServer;
 import io.siterecovery.model.ResourceJson;
 import java.io.IOException;
@@ -29,6 +28,8 @@ final class Pager implements AutoCloseable {
 
   private final HttpServer webhook;
   private final List<Process> processes = new ArrayList<>();
+
+  /** By fingerprint: one notification can hold a firing and a resolved alert of the same name. */
   private final Map<String, JsonNode> latest = new ConcurrentHashMap<>();
 
   Pager(Path folder, int metricsPort) throws IOException {
@@ -40,7 +41,7 @@ final class Pager implements AutoCloseable {
             ResourceJson.mapper()
                 .readTree(exchange.getRequestBody())
                 .path("alerts")
-                .forEach(alert -> latest.put(alert.at("/labels/alertname").asText(), alert));
+                .forEach(alert -> latest.put(alert.path("fingerprint").asText(), alert));
             exchange.sendResponseHeaders(200, -1);
           }
         });
@@ -84,11 +85,34 @@ final class Pager implements AutoCloseable {
    * Waits until the webhook has received an alert as firing or resolved, and returns its next step.
    */
   String awaitAlert(String name, String status) {
+    return awaitAlert(name, Map.of(), status);
+  }
+
+  /** Waits until all alerts with this name and these labels have the status. */
+  String awaitAlert(String name, Map<String, String> labels, String status) {
     return await(name + " " + status)
         .atMost(Duration.ofMinutes(3))
         .until(
-            () -> latest.getOrDefault("SiteRecovery" + name, MissingNode.getInstance()),
-            alert -> alert.path("status").asText().equals(status))
+            () ->
+                latest.values().stream()
+                    .filter(
+                        alert ->
+                            alert.at("/labels/alertname").asText().equals("SiteRecovery" + name))
+                    .filter(
+                        alert ->
+                            labels.keySet().stream()
+                                .allMatch(
+                                    key ->
+                                        alert
+                                            .at("/labels/" + key)
+                                            .asText()
+                                            .equals(labels.get(key))))
+                    .toList(),
+            alerts ->
+                !alerts.isEmpty()
+                    && alerts.stream()
+                        .allMatch(alert -> alert.path("status").asText().equals(status)))
+        .getFirst()
         .at("/annotations/description")
         .asText();
   }

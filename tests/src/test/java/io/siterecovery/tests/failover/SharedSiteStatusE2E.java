@@ -138,7 +138,8 @@ class SharedSiteStatusE2E {
     String node = hostOf("shop");
     long died = System.nanoTime();
     in.world.powerOffNode(node);
-    assertThat(views.pager.awaitAlert("NodeDown", "firing")).endsWith("pgctl node recover " + node);
+    assertThat(views.pager.awaitAlert("NodeDown", Map.of("node", node), "firing"))
+        .endsWith("pgctl node recover " + node);
     System.out.printf("paged after %d s%n", Duration.ofNanos(System.nanoTime() - died).toSeconds());
     views.expect("a node is down", 2, "HostLost", "HostLost");
     assertThat(views.pgctl.type("status").text())
