@@ -93,7 +93,7 @@ export default function NodeDialog({ node, site }: { node: string; site: Site })
             'VM',
           )}{' '}
           ({someOf(restarts.flatMap((one) => one.subjects.map((vm) => vm.name)))}). The node is marked as out of
-          service, which also restarts its other pods and VMs, whoever owns them.
+          service, which also restarts its other pods and VMs, in all namespaces.
         </Content>
       )}
       {leaving.length > 0 && (

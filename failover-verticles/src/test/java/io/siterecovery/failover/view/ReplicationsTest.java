@@ -115,7 +115,7 @@ class ReplicationsTest {
 
     node(SOURCE, "n1", new NodeFact(META, false, false, List.of()));
     assertThat(replication().reportsOf(RESOURCE, SOURCE))
-        .as("nobody has vouched for it")
+        .as("it has no out-of-service taint")
         .hasSize(1);
   }
 

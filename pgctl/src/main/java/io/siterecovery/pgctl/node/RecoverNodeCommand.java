@@ -161,7 +161,7 @@ final class RecoverNodeCommand implements Callable<Integer> {
       terminal.sentence(
           "",
           "",
-          "The out-of-service taint also restarts the node's other pods and VMs, whoever owns them.");
+          "The out-of-service taint also restarts the node's other pods and VMs, in all namespaces.");
     }
   }
 

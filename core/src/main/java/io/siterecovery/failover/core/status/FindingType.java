@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The types of findings, in the order in which a user needs them. Critical is for VMs that are
- * down, or may be for all we know, and for data that is being lost now. If risks were red too,
- * nobody could tell an outage from its successful recovery.
+ * down, or may be for all we know, and for data that is being lost now. If risks were red too, a
+ * successful recovery would look like the outage.
  */
 enum FindingType {
 
