@@ -21,6 +21,8 @@ final class ClusterView implements AutoCloseable {
   interface Changes {
     void virtualMachine(HasMetadata vmOrVmi);
 
+    void migration(GenericKubernetesResource migration);
+
     void launcherPod(Pod pod);
 
     void otherPod(Pod pod);
@@ -44,6 +46,7 @@ final class ClusterView implements AutoCloseable {
 
   final InformerCache<GenericKubernetesResource> vms;
   final InformerCache<GenericKubernetesResource> vmis;
+  final InformerCache<GenericKubernetesResource> migrations;
   final InformerCache<Pod> pods;
   final InformerCache<Pod> otherPods;
   final InformerCache<PersistentVolumeClaim> claims;
@@ -67,6 +70,14 @@ final class ClusterView implements AutoCloseable {
                     .inAnyNamespace()
                     .runnableInformer(0),
             changes::virtualMachine);
+    migrations =
+        new InformerCache<>(
+            () ->
+                client
+                    .genericKubernetesResources(KubeVirt.MIGRATION)
+                    .inAnyNamespace()
+                    .runnableInformer(0),
+            changes::migration);
     pods =
         new InformerCache<>(
             () ->
@@ -161,6 +172,16 @@ final class ClusterView implements AutoCloseable {
 
   private Stream<InformerCache<?>> all() {
     return Stream.of(
-        vms, vmis, pods, otherPods, claims, volumes, attachments, nodes, jobs, services);
+        vms,
+        vmis,
+        migrations,
+        pods,
+        otherPods,
+        claims,
+        volumes,
+        attachments,
+        nodes,
+        jobs,
+        services);
   }
 }

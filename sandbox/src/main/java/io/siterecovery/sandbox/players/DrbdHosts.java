@@ -106,6 +106,11 @@ public interface DrbdHosts extends AutoCloseable {
 
   default void detach(String node, String resource) {}
 
+  /** False while LINSTOR's controller is down, without which its CSI driver does nothing. */
+  default boolean hasController() {
+    return true;
+  }
+
   /** Empty if linstor-csi cannot add replicas to these hosts. */
   default Optional<DisklessAccess> disklessAccess() {
     return Optional.empty();

@@ -27,6 +27,7 @@ public final class DrbdWorld implements DrbdHosts {
   private final LinstorNodes linstor = new LinstorNodes(kernels);
   private final ControlServer control;
   private volatile boolean shareable = true;
+  private volatile boolean hasController = true;
 
   private DrbdWorld() throws IOException {
     control = new ControlServer(this, new SimulatedStreams(this));
@@ -378,7 +379,7 @@ public final class DrbdWorld implements DrbdHosts {
 
   /**
    * Attaches a volume, as linstor-csi does. A shared block volume accepts a second Primary while
-   * another node uses it, because a live migration needs that.
+   * another node uses it, because a live migration needs that. DRBD allows it only with protocol C.
    */
   @Override
   public void attach(String node, String resource, boolean sharedBlock) {
@@ -386,6 +387,7 @@ public final class DrbdWorld implements DrbdHosts {
       kernels
           .on(node, resource)
           .filter(r -> sharedBlock && shareable && r.primaryPeer().isPresent())
+          .filter(r -> r.resource.options.protocol() == ResourceDefinition.Protocol.C)
           .ifPresent(r -> r.resource.twoPrimaries = true);
     }
   }
@@ -400,6 +402,15 @@ public final class DrbdWorld implements DrbdHosts {
           .filter(r -> r.running().filter(other -> other.primary).count() < 2)
           .ifPresent(r -> r.twoPrimaries = false);
     }
+  }
+
+  @Override
+  public boolean hasController() {
+    return hasController;
+  }
+
+  void setController(boolean runs) {
+    hasController = runs;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.siterecovery.sandbox.players;
 import io.siterecovery.sandbox.kubernetes.api.ApiError;
 import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import io.siterecovery.sandbox.players.BootDisks.Content;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +40,17 @@ final class GuestConsoles implements PodLogs {
     }
   }
 
+  /** After a live migration, the guest prints to the log of its new pod. */
+  void move(VmKey vm, String pod, String node) {
+    for (Guest guest : List.copyOf(guests.values())) {
+      if (guest.vm.equals(vm)) {
+        guests.values().remove(guest);
+        guest.move(node);
+        guests.put(vm.namespace() + "/" + pod, guest);
+      }
+    }
+  }
+
   /** Lets each running guest write once. */
   void tick() {
     guests.values().forEach(Guest::write);
@@ -72,7 +84,7 @@ final class GuestConsoles implements PodLogs {
 
   private final class Guest implements Log {
     private final VmKey vm;
-    private final String node;
+    private volatile String node;
     private final String disk;
     private final Optional<String> resource;
     private final BootDisks disks;
@@ -95,6 +107,11 @@ final class GuestConsoles implements PodLogs {
         number = program.get().highest();
         text.append(BANNER).append("found ").append(number).append(" missing 0\n");
       }
+    }
+
+    synchronized void move(String target) {
+      node = target;
+      text.setLength(0);
     }
 
     synchronized void write() {

@@ -29,6 +29,8 @@ final class KubeVirt {
   static final ResourceDefinitionContext VM = kind("VirtualMachine", "virtualmachines");
   static final ResourceDefinitionContext VMI =
       kind("VirtualMachineInstance", "virtualmachineinstances");
+  static final ResourceDefinitionContext MIGRATION =
+      kind("VirtualMachineInstanceMigration", "virtualmachineinstancemigrations");
 
   /** The power state that the spec of a VM requires. */
   enum DesiredState {

@@ -80,7 +80,6 @@ public final class LinstorRest implements ProxiedService {
   private final WritePauses pauses = new WritePauses();
   private volatile LinstorCallListener callListener = (_, _) -> {};
   private volatile Predicate<String> hanging = _ -> false;
-  private volatile boolean dead;
 
   /**
    * Begins without snapshots.
@@ -112,11 +111,11 @@ public final class LinstorRest implements ProxiedService {
 
   /** Stops the controller abruptly. Calls in progress get no response. */
   public void die() {
-    dead = true;
+    drbd.setController(false);
   }
 
   public void revive() {
-    dead = false;
+    drbd.setController(true);
   }
 
   /** Of production's disks and of copies. */
@@ -155,12 +154,12 @@ public final class LinstorRest implements ProxiedService {
       LockSupport.parkNanos(A_MINUTE.toNanos());
       return LOST;
     }
-    if (dead) {
+    if (!drbd.hasController()) {
       return NO_ENDPOINTS;
     }
     Response response = carryOut(request, path);
     callListener.onCall(Stage.DONE, call);
-    return dead ? LOST : response;
+    return drbd.hasController() ? response : LOST;
   }
 
   private Response carryOut(Request request, List<String> path) {
@@ -277,7 +276,7 @@ public final class LinstorRest implements ProxiedService {
       LockSupport.parkNanos(A_MINUTE.toNanos());
       return LOST;
     }
-    if (dead || now == InjectedFault.DIES_HALFWAY) {
+    if (!drbd.hasController() || now == InjectedFault.DIES_HALFWAY) {
       return LOST;
     }
     boolean resyncs = false;

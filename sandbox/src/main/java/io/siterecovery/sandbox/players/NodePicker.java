@@ -26,7 +26,8 @@ final class NodePicker {
   /**
    * A node that takes the VMI and has each DRBD resource, with or without a disk. The scheduler
    * does not know where the replicas are, so among the nodes that the VMI prefers most, a diskless
-   * one comes first, then the least used. A node that needs a new diskless replica comes last.
+   * one comes first, then the least used. A node that needs a new diskless replica comes last. A
+   * VMI that runs already gets another node, to migrate to.
    *
    * @param local those of the resources that cannot get a diskless replica on demand
    */
@@ -35,6 +36,7 @@ final class NodePicker {
     return view.nodes.all().stream()
         .filter(n -> machines.contains(name(n)))
         .filter(NodePicker::isReady)
+        .filter(n -> !KubeVirt.isRunning(vmi) || !name(n).equals(KubeVirt.nodeName(vmi)))
         .filter(n -> selected(n, Map.of("kubevirt.io/schedulable", "true")))
         .filter(n -> selected(n, KubeVirt.nodeSelector(vmi)))
         .filter(affinity::allows)

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** The virt-launcher pods: one per VMI. */
 final class PodLauncher {
@@ -27,10 +28,16 @@ final class PodLauncher {
 
   /** The pod of this VMI. Pods of earlier VMIs with the same name do not count. */
   Optional<Pod> podOf(VmKey vm, GenericKubernetesResource vmi) {
+    return podsOf(vm, vmi).findFirst();
+  }
+
+  /**
+   * A VMI has two pods during a live migration. Those that earlier migrations left do not count.
+   */
+  Stream<Pod> podsOf(VmKey vm, GenericKubernetesResource vmi) {
     return view.launcherPods(vm.namespace(), vm.name()).stream()
-        .filter(p -> !KubeVirt.isDeleting(p))
-        .filter(p -> isOf(p, vmi))
-        .findFirst();
+        .filter(p -> !KubeVirt.isDeleting(p) && !isIn("Succeeded", p))
+        .filter(p -> isOf(p, vmi));
   }
 
   /** Creates a pod without a node; empty if the API server did not accept it. */
@@ -48,7 +55,11 @@ final class PodLauncher {
   }
 
   static boolean isRunning(Pod pod) {
-    return pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase());
+    return isIn("Running", pod);
+  }
+
+  private static boolean isIn(String phase, Pod pod) {
+    return pod.getStatus() != null && phase.equals(pod.getStatus().getPhase());
   }
 
   /** Whether a pod of the VM is on a node whose kubelet is still starting. */
@@ -72,6 +83,13 @@ final class PodLauncher {
         .thenApply(this::remembered);
   }
 
+  CompletableFuture<Boolean> markSucceeded(Pod pod) {
+    return api.merge(
+            path(pod) + "/status",
+            Map.of("status", Map.of("phase", "Succeeded", "conditions", List.of())))
+        .thenApply(this::remembered);
+  }
+
   /** Whether a pod remains on a dead host. KubeVirt waits for it. */
   boolean isStuck(VmKey vm) {
     return view.launcherPods(vm.namespace(), vm.name()).stream().anyMatch(hosts::keep);
@@ -80,7 +98,7 @@ final class PodLauncher {
   /** Whether this VMI's pod was deleted or evicted. KubeVirt then deletes the VMI. */
   boolean isDeleting(VmKey vm, GenericKubernetesResource vmi) {
     return view.launcherPods(vm.namespace(), vm.name()).stream()
-        .anyMatch(pod -> isOf(pod, vmi) && KubeVirt.isDeleting(pod));
+        .anyMatch(pod -> isOf(pod, vmi) && KubeVirt.isDeleting(pod) && !isIn("Succeeded", pod));
   }
 
   /** Whether the guest is ended without a shutdown. */

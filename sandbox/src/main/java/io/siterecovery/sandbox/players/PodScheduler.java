@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Binds launcher pods through {@code pods/binding}. Why a pod has no node is shown in its
@@ -19,6 +20,17 @@ record PodScheduler(ClusterApi api, ClusterView view, VmInstances instances) {
   /** Returns false if the pod is not bound, so that the caller tries again. */
   boolean bind(VmKey vm, GenericKubernetesResource vmi, Pod pod, String node)
       throws IOException, InterruptedException {
+    Response response = ClusterApi.await(send(api, pod, node));
+    if (response.refused()) {
+      String message = "running Bind plugin \"DefaultBinder\": " + response.message();
+      report(vm, vmi, pod, "SchedulerError", message);
+    }
+    return response.ok()
+        && (unscheduled(vmi).isEmpty()
+            || ClusterApi.await(instances.setStatus(vm, vmi, Map.of("conditions", List.of()))));
+  }
+
+  static CompletableFuture<Response> send(ClusterApi api, Pod pod, String node) {
     Map<String, ?> binding =
         Map.of(
             "apiVersion",
@@ -29,14 +41,7 @@ record PodScheduler(ClusterApi api, ClusterView view, VmInstances instances) {
             Map.of("name", pod.getMetadata().getName(), "uid", pod.getMetadata().getUid()),
             "target",
             Map.of("kind", "Node", "name", node));
-    Response response = ClusterApi.await(api.create(PodLauncher.path(pod) + "/binding", binding));
-    if (response.refused()) {
-      String message = "running Bind plugin \"DefaultBinder\": " + response.message();
-      report(vm, vmi, pod, "SchedulerError", message);
-    }
-    return response.ok()
-        && (unscheduled(vmi).isEmpty()
-            || ClusterApi.await(instances.setStatus(vm, vmi, Map.of("conditions", List.of()))));
+    return api.create(PodLauncher.path(pod) + "/binding", binding);
   }
 
   /** Writes why the pod has no node, unless that is shown already. */

@@ -64,6 +64,9 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
       return;
     }
     StorageClass storageClass = api.read(found, StorageClass.class);
+    if (storageClass.getProvisioner().equals(Disk.LINSTOR) && !drbd.hasController()) {
+      return;
+    }
     String name = "pvc-" + claim.getMetadata().getUid();
     Quantity size = claim.getSpec().getResources().getRequests().get("storage");
     long bytes = Quantity.getAmountInBytes(size).longValue();

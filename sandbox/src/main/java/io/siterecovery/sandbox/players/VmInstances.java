@@ -39,6 +39,15 @@ final class VmInstances {
         Map.of("phase", "Scheduled", "nodeName", node, "conditions", List.of()));
   }
 
+  /** Ends a live migration. */
+  CompletableFuture<Boolean> move(VmKey key, GenericKubernetesResource vmi, String node) {
+    return write(
+        key,
+        vmi,
+        Map.of("uid", vmi.getMetadata().getUid(), "labels", Map.of("kubevirt.io/nodeName", node)),
+        Map.of("nodeName", node));
+  }
+
   private CompletableFuture<Boolean> write(
       VmKey key, GenericKubernetesResource vmi, Map<String, ?> metadata, Map<String, ?> status) {
     return api.merge(

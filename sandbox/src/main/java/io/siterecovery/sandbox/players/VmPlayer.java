@@ -51,6 +51,7 @@ final class VmPlayer implements WorkQueue.Work {
   private final VmProblems problems;
   private final VmInstances instances;
   private final PodScheduler scheduler;
+  private final MigrationPlayer migrations;
   private final VmObjects vms;
   private final Later later;
 
@@ -82,6 +83,7 @@ final class VmPlayer implements WorkQueue.Work {
     this.problems = problems;
     this.instances = new VmInstances(api, view);
     this.scheduler = new PodScheduler(api, view, instances);
+    this.migrations = new MigrationPlayer(api, view, launcher, attacher, instances);
     this.vms = new VmObjects(api, view);
     this.later = later;
   }
@@ -314,6 +316,10 @@ final class VmPlayer implements WorkQueue.Work {
     if (launcher.isDeleting(key, vmi)) {
       return delete(key, vmi);
     }
+    Optional<GenericKubernetesResource> migration = migrations.of(key);
+    if (migration.isPresent() && hasGuest(key, vmi)) {
+      return migrate(key, vmi, migration.get());
+    }
     if (!launcher.deleteOthers(key, vmi) || !attacher.detachElsewhere(key, node)) {
       return false;
     }
@@ -325,17 +331,31 @@ final class VmPlayer implements WorkQueue.Work {
     return ClusterApi.await(instances.setStatus(key, vmi, Map.of("phase", "Failed")));
   }
 
+  private boolean migrate(
+      VmKey key, GenericKubernetesResource vmi, GenericKubernetesResource migration)
+      throws IOException, InterruptedException {
+    List<Disk> disks = disks(key, vmi);
+    List<Disk> local =
+        disks.stream().filter(d -> !Provisioner.allowsRemoteAccess(d.volume())).toList();
+    return migrations.advance(
+        migration,
+        vmi,
+        disks,
+        drbdDisks(disks),
+        picker.pick(vmi, existing(disks), existing(local)));
+  }
+
   /** A Running VMI with closed devices has lost its guest, because its node lost power. */
   private boolean hasGuest(VmKey key, GenericKubernetesResource vmi) {
-    var disks = new ArrayList<Disk>();
-    for (String name : KubeVirt.pvcs(vmi)) {
-      view.claims
-          .get(key.namespace(), name)
-          .flatMap(c -> binder.volumeFor(c).map(v -> new Disk(c, v)))
-          .ifPresent(disks::add);
-    }
     String node = Objects.requireNonNullElse(KubeVirt.nodeName(vmi), "");
-    return attacher.isOpen(key, drbdDisks(disks), node);
+    return attacher.isOpen(key, drbdDisks(disks(key, vmi)), node);
+  }
+
+  private List<Disk> disks(VmKey key, GenericKubernetesResource vmi) {
+    return KubeVirt.pvcs(vmi).stream()
+        .flatMap(name -> view.claims.get(key.namespace(), name).stream())
+        .flatMap(claim -> binder.volumeFor(claim).map(volume -> new Disk(claim, volume)).stream())
+        .toList();
   }
 
   // --- stop ---

@@ -66,6 +66,11 @@ final class VolumeAttacher {
             "Multi-Attach error for volume \"%s\": Volume is already exclusively attached to one node and can't be attached to another"
                 .formatted(disk.volume().getMetadata().getName()));
       }
+      if (needsMissingController(disk, node)) {
+        return Optional.of(
+            "AttachVolume.Attach failed for volume \"%s\": dial tcp linstor-controller:3370: connect: connection refused"
+                .formatted(disk.volume().getMetadata().getName()));
+      }
       if (Provisioner.allowsRemoteAccess(disk.volume())) {
         String resource = Disk.drbd(disk.volume()).orElseThrow().resource();
         drbd.disklessAccess().ifPresent(access -> access.grant(node, resource));
@@ -92,6 +97,14 @@ final class VolumeAttacher {
           .ifPresent(v -> drbd.attach(node, v.resource(), disk.isSharedBlock()));
     }
     return Optional.empty();
+  }
+
+  private boolean needsMissingController(Disk disk, String node) {
+    return disk.driver().equals(Disk.LINSTOR)
+        && !drbd.hasController()
+        && Disk.drbd(disk.volume())
+            .filter(v -> drbd.isOpen(node, v.resource(), v.number()))
+            .isEmpty();
   }
 
   /**
@@ -141,6 +154,18 @@ final class VolumeAttacher {
           node,
           DrbdOperator.contentOf(disk.volume(), drbd.siteOf(node).orElse("")),
           Disk.drbd(disk.volume()).map(DrbdVolume::resource).filter(drbd::exists));
+    }
+  }
+
+  /** The guest goes on at the target of a live migration, and its source closes the devices. */
+  void move(VmKey vm, String pod, String node) {
+    consoles.move(vm, pod, node);
+    Set<Opened> mine = opened.getOrDefault(vm, Set.of());
+    for (Opened device : List.copyOf(mine)) {
+      if (!device.node().equals(node)) {
+        mine.remove(device);
+        close(device);
+      }
     }
   }
 
@@ -204,7 +229,11 @@ final class VolumeAttacher {
 
   private boolean detach(List<VolumeAttachment> attachments)
       throws IOException, InterruptedException {
-    List<VolumeAttachment> left = attachments.stream().filter(a -> !hosts.keep(a)).toList();
+    List<VolumeAttachment> left =
+        attachments.stream()
+            .filter(a -> !hosts.keep(a))
+            .filter(a -> drbd.hasController() || !Disk.LINSTOR.equals(a.getSpec().getAttacher()))
+            .toList();
     var calls = new ArrayList<CompletableFuture<Boolean>>();
     for (VolumeAttachment attachment : left) {
       Optional<VmKey> other = otherUser(attachment);

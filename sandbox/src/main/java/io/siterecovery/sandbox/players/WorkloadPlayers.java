@@ -1,5 +1,6 @@
 package io.siterecovery.sandbox.players;
 
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
@@ -275,6 +276,11 @@ public final class WorkloadPlayers implements AutoCloseable {
     public void virtualMachine(HasMetadata vmOrVmi) {
       WorkloadPlayers.this.virtualMachine(vmOrVmi);
       endpoints.add(vmOrVmi.getMetadata().getNamespace());
+    }
+
+    @Override
+    public void migration(GenericKubernetesResource migration) {
+      vms.add(MigrationPlayer.vmOf(migration).toString());
     }
 
     @Override
