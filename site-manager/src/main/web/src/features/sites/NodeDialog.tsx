@@ -9,7 +9,7 @@ import { useDeployment } from '../../feed/context';
 import { count, someOf, sum } from '../../lib/format';
 import { command } from '../../lib/shell';
 import { siteOfNode } from '../../model/finding';
-import { wouldStart } from '../../model/forecast';
+
 import type { Group } from '../../model/group';
 import { otherSite, type Site } from '../../model/site';
 import { Checking, Preview } from '../failover/Preview';
@@ -56,13 +56,15 @@ export default function NodeDialog({ node, site }: { node: string; site: Site })
     }
     if (!staying.length) return;
     // The taint would restart these VMs too, on the data that made a failover necessary.
-    const started = (forecasts ?? []).filter((one) => wouldStart(one, true)).map((one) => one.group.id);
+    const mustLeave = leaving.map((group) => group.id);
     const haveLeft = await connection.waitFor(
-      (now) => now.groups.every((one) => !started.includes(one.id) || one.activeSite !== site.name),
+      (now) => now.groups.every((one) => !mustLeave.includes(one.id) || one.activeSite !== site.name),
       FENCE_TIMEOUT_MS,
     );
     if (!haveLeft)
-      throw new Error('The other VMs were not restarted, because the failovers have not begun. Check Operations.');
+      throw new Error(
+        `The other VMs were not restarted, because that would also restart those that have not failed over, which may lose data. Check Operations. To restart them all anyway, run: ${command('pgctl node recover', nodes, { to: site.name })}`,
+      );
     await request('POST', pathOf(name, 'sites', site.name, 'nodes', node, 'out-of-service'), {});
   };
 

@@ -73,9 +73,13 @@ class SharedSiteStatusE2E {
     deadStandbyNode();
     deadNodeWhoseWritesMayBeLost();
     heldVms();
+    nodeWithVmsThatRestartAndVmsThatFailOver();
     deadAndRetiredNode();
     lostSite();
-    assertThat(in.world.drbd().doubleUses()).isEmpty();
+    assertThat(in.world.drbd().doubleUses())
+        .as("the live migration")
+        .hasSize(1)
+        .allMatch(use -> use.node().startsWith("cluster1-"));
     views.finish();
   }
 
@@ -131,6 +135,45 @@ class SharedSiteStatusE2E {
     views.follow("release cluster1");
     views.sample("they are released", () -> assertThat(views.writingVms("-A")).isEqualTo(4));
     in.world.controlPlane().revive();
+    awaitReady();
+  }
+
+  private void nodeWithVmsThatRestartAndVmsThatFailOver() {
+    String node = hostOf("async");
+    in.primary.apply(
+        """
+   apiVersion: kubevirt.io/v1
+   kind: VirtualMachineInstanceMigration
+   metadata: {name: join, namespace: production}
+   spec: {vmiName: shop}
+   """);
+    await().atMost(FailoverWorld.TIMEOUT).until(() -> hostOf("shop"), node::equals);
+    views.expect("a VM has migrated", 4, "");
+    in.world.powerOffNode(node);
+    views.expect("their node is down", 2, "HostLost", "HostLost");
+
+    // Without LINSTOR, the failover cannot finish.
+    in.world.linstor().die();
+    assertThat(
+            views.pgctl.type("node recover " + node + " --force --accept-loss --timeout 5").text())
+        .containsPattern("production/shop +shop +restart on cluster1")
+        .contains("fail over the whole group", "The other VMs were not restarted");
+    assertThat(in.primary.field("node", node, NAMESPACE, "{.spec.taints}"))
+        .doesNotContain("out-of-service");
+    in.world.linstor().revive();
+    views.expect("the failover has finished", 3, "HostLost", "HostLost");
+    assertThat(views.follow("node recover " + node)).contains("1 VM restarted on cluster1");
+
+    in.world.powerOnNode(node);
+    await()
+        .atMost(FailoverWorld.TIMEOUT)
+        .until(
+            () -> views.pgctl.type("status").text(),
+            text ->
+                text.contains(
+                    "kubectl taint node " + node + " node.kubernetes.io/out-of-service-"));
+    in.primary.ok("taint", "node", node, "node.kubernetes.io/out-of-service-");
+    views.follow("failback --all");
     awaitReady();
   }
 

@@ -34,7 +34,6 @@ public final class Evacuation {
   private final Overview overview;
   private final SiteRoute route;
   private final Set<String> reportedSites = new ConcurrentSkipListSet<>();
-  private boolean declined;
 
   public Evacuation(FailoverOptions options, SiteRoute route) {
     this.options = options;
@@ -96,7 +95,7 @@ public final class Evacuation {
       return (preview.isComplete(options.force) ? Outcome.SUCCEEDED : Outcome.REFUSED).code();
     }
     Optional<Consent> consent = preview.consent(options, terminal, terminal::ask);
-    declined = consent.isEmpty();
+
     if (consent.isEmpty()) {
       return Outcome.REFUSED.code();
     }
@@ -108,11 +107,6 @@ public final class Evacuation {
     SiteSummary summary = new SiteSummary(preview, results.groups(), results.decisionCommands());
     summary.print(terminal, clusters::scoped);
     return summary.exitCode();
-  }
-
-  /** Whether the last run ended because the user did not agree to it. */
-  public boolean wasDeclined() {
-    return declined;
   }
 
   /** Approvals name the users of the quorum cluster. */
