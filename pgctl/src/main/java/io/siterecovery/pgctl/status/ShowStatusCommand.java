@@ -64,7 +64,7 @@ public final class ShowStatusCommand implements Callable<Integer> {
     if (format.raw()) {
       terminal.document(format.of(List.of(report.json()), true));
     } else {
-      report.print(terminal);
+      new StatusText(report).print(terminal);
     }
     return exitCode && report.hasErrors() ? ExitCodes.FAILED : 0;
   }

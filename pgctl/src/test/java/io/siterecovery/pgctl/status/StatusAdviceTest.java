@@ -205,7 +205,7 @@ class StatusAdviceTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
     Overview overview = overview(reachable(PRIMARY, web), reachable(DR), quorum);
-    new StatusReport(overview, StatusAdvice.of(overview, null), command -> command)
+    new StatusText(new StatusReport(overview, StatusAdvice.of(overview, null), command -> command))
         .print(Terminal.plain(out, out));
     return bytes.toString(StandardCharsets.UTF_8);
   }

@@ -28,7 +28,7 @@ class StatusWordsTest {
   private static final Pattern FILES =
       Pattern.compile(
           "(Verdict|SiteHealth|Reason|ReadinessConditions|OwnershipConditions"
-              + "|MemberStatuses|ReplicationHealth|SiteLoss\\w+|ClusterSurvey|FindingType|ConnectionFindings|StatusReport|\\w*Advice)\\.java");
+              + "|MemberStatuses|ReplicationHealth|SiteLoss\\w+|ClusterSurvey|FindingType|ConnectionFindings|StatusReport|StatusText|\\w*Advice)\\.java");
 
   private static final Pattern TERM = Pattern.compile("\"((?:[A-Z][a-z]+)+)\"");
 
