@@ -132,6 +132,8 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartDecisio
     }
     if (!lines.isEmpty()) {
       terminal.warning(
+          "If the LINSTOR controller was lost with the quorum cluster, no LINSTOR disk can be attached. Restore it first. See: pgctl explain \"LINSTOR controller is lost\"");
+      terminal.warning(
           "Manual action required if DRBD has lost quorum. Run each command below only if \"drbdsetup status RESOURCE\" on that node shows quorum:no together with disk:UpToDate or disk:Consistent. If it shows disk:Diskless, use the node that has the disk. Never force a disk in any other state.");
       lines.stream().distinct().forEach(terminal::println);
     }
