@@ -548,9 +548,14 @@ const steps = {
     const clusterId = async () => (await stored('cluster3', 'protectionzone prod -n dr-prod')).spec.dr.clusterId;
     const before = await clusterId();
     await sandbox('site', 'rebuild', 'cluster2');
-    await click(page, 'View next steps');
+    // The deployment staging was not failed back, and is recovered first.
+    await click(page, 'Recover VMs');
+    await page.getByLabel('Enter cluster2 to confirm that it is powered off').fill('cluster2');
+    await page.getByLabel('Reason').fill('flood');
+    await click(page, 'Recover 2 VMs on cluster1');
+    await see(page, /2 of 2 protected VMs recovered on cluster1(?! so far)/);
     await click(page, 'Replace site');
-    await page.getByLabel('Enter cluster2 to confirm').fill('cluster2');
+    await page.getByRole('dialog').getByLabel('Enter cluster2 to confirm').fill('cluster2');
     await upload(page, 0, readFileSync(`${STATE}/new-cluster2-prod.kubeconfig`, 'utf8'));
     await inspect(page, 'replace-site-dialog');
     await submit(page, 'Replace site');
@@ -569,6 +574,7 @@ const steps = {
     await row(page, name, /Preparing disks|Syncing/).waitFor();
     await inspect(page, 'vms-replicating', ['desktop']);
     await click(row(page, name), 'Add to a group');
+    await submit(page, 'Continue');
     await page.getByRole('textbox', { name: 'Name', exact: true }).fill('replicated');
     await click(page, 'Review');
     await click(page, 'Create');

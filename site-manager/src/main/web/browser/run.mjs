@@ -92,8 +92,7 @@ const scenarios = {
     await promisify(execFile)(LOSE.split(' ')[0], LOSE.split(' ').slice(1));
     await click(page, 'Recover VMs');
     await page.getByLabel('Reason').fill('power failure');
-    await page.getByLabel('Enter cluster1 to confirm').fill('cluster1');
-    await page.getByLabel('I confirm that cluster1 is powered off').check();
+    await page.getByLabel('Enter cluster1 to confirm that it is powered off').fill('cluster1');
     await page.getByRole('button', { name: /^Recover \d+ VMs on cluster2$/ }).click();
     await page.waitForFunction(() => {
       const rows = [...document.querySelectorAll('table[aria-label=Groups] tbody tr')];

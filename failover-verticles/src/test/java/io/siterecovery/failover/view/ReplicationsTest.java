@@ -34,6 +34,7 @@ import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,6 +121,34 @@ class ReplicationsTest {
   }
 
   @Test
+  void a_deleted_node_is_retired_only_if_its_site_lists_others_and_its_agent_is_silent() {
+    view.applyDrbd(
+        SOURCE.name(),
+        "n1",
+        RESOURCE,
+        new RoutedDrbdState(SOURCE.name(), "site1", 1, NOW, state("n1", "n2")));
+    view.applyDrbd(
+        TARGET.name(),
+        "n2",
+        RESOURCE,
+        new RoutedDrbdState(TARGET.name(), "site2", 2, NOW, state("n2", "n3")));
+    beat(SOURCE, "site1", "n1", NOW);
+    beat(TARGET, "site2", "n2", NOW.plusSeconds(600));
+    node(TARGET, "n2");
+    assertThat(replication().reportsOf(RESOURCE, SOURCE))
+        .as("the nodes of its site are unknown")
+        .hasSize(1);
+
+    node(SOURCE, "n3");
+    assertThat(replication().reportsOf(RESOURCE, SOURCE)).isEmpty();
+
+    beat(SOURCE, "site1", "n1", NOW.plusSeconds(600));
+    assertThat(replication().reportsOf(RESOURCE, SOURCE))
+        .as("it runs without its Node object, and may write")
+        .hasSize(1);
+  }
+
+  @Test
   void a_connected_replica_exists() {
     emit(ConnectionState.CONNECTED);
     node(SOURCE, "n3");
@@ -202,6 +231,12 @@ class ReplicationsTest {
             null);
     return new Peer(
         "far", 3, Word.of(ConnectionState.CONNECTING), Word.of(Role.UNKNOWN), 0L, List.of(none));
+  }
+
+  private void beat(ClusterId cluster, String site, String node, Instant at) {
+    view.applyHeartbeats(
+        new RoutedBeats(
+            cluster.name(), site, Map.of(node, new RoutedBeat(1, at, "run-1", 1, true, null))));
   }
 
   private void emit(ConnectionState connection) {

@@ -55,7 +55,15 @@ public final class ReleaseCommand implements Callable<Integer> {
   private boolean force;
 
   @Mixin final IgnoredConsent consent = new IgnoredConsent();
-  @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters;
+
+  public ReleaseCommand() {
+    this(new Connection());
+  }
+
+  ReleaseCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
 
   @Override
   public Integer call() {

@@ -58,7 +58,7 @@ class ReplaceSiteE2E {
     String sandbox = in.world.rebuild("cluster1");
     String replace = find(sandbox, "pgctl (deployment replace-site .*)").getFirst() + " --yes";
     String status = awaitStatus("pgctl failover --all");
-    assertThat(status).contains("If cluster1 is permanently lost");
+    assertThat(status).contains("If cluster1 will never return");
     awaitText(() -> pgctl.type(replace).text(), "production/shop (still active there)");
     run(find(status, "pgctl (failover --all .*)").getFirst() + " --yes --accept-loss");
     String instances = instances(in.dr);

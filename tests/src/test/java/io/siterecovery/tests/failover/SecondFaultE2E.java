@@ -15,6 +15,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Something that the control plane depends on fails: a credential, the quorum cluster, Kafka. The
@@ -106,8 +109,24 @@ class SecondFaultE2E {
 
   @Test
   @Order(1)
-  void a_revoked_token_is_named_and_the_printed_command_replaces_it() throws Exception {
-    run("deployment replace-credential prod --site cluster2");
+  void a_token_that_expires_or_is_revoked_is_named_and_the_printed_command_replaces_it(
+      @TempDir Path folder) throws Exception {
+    Path shortLived =
+        Files.writeString(
+            folder.resolve("dr.kubeconfig"),
+            run("kubeconfig cluster2 --hours 1").replaceFirst("The token expires at .*", ""));
+    run("deployment replace-credential prod --site cluster2 --file " + shortLived);
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> run("status"),
+            text -> text.contains("The control plane's credential for cluster2 expires at"));
+    assertThat(metrics())
+        .containsPattern(
+            "site_recovery_credential_expiry_seconds\\{site=\"dr\",tenant=\"prod\"} 3\\d{3}\\.");
+    follow("pgctl deployment replace-credential prod --site dr");
+    await().atMost(TIMEOUT).until(() -> run("status"), text -> !text.contains("expires at"));
+
     // Only a token can be revoked. The control plane uses it once it guards the fence with it.
     await()
         .atMost(TIMEOUT)

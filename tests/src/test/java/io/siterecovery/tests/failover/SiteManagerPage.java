@@ -60,7 +60,14 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
             faults.add(role + ": cookie '" + cookie + "'");
           }
           for (String deployment : List.of("prod", "staging", "absent")) {
-            ask(role, cookie, deployment, faults);
+            // As in a browser, the feed stays open. Without a viewer, the server soon drops its
+            // state.
+            try (InputStream _ =
+                send("GET", "/" + deployment + "/feed", "", cookie, page.url()).body()) {
+              ask(role, cookie, deployment, faults);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
           }
         });
     String cookie = logIn(tokens.getOrDefault("operator", ""));
@@ -158,7 +165,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
       case PATCH -> new Row("{}", 404, ADMINS, false);
       case DELETE -> new Row("", 400, ADMINS, false);
       case SITE_LOGIN -> new Row("{}", 404, VIEWERS, true, 403);
-      case OUT_OF_SERVICE -> new Row("{}", 404, MOVERS, true, 403);
+      case OUT_OF_SERVICE -> new Row("{}", 404, MOVERS, false);
       case ROTATE, CHANGE -> new Row("{}", 400, ADMINS, true);
       case REPLACE_SITE -> new Row("{}", 400, Set.of(), true);
       case REMOVE -> new Row("", 200, Set.of(), true);
