@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The scripted scenarios, on the model, which has no live migration. */
+/** The scripted scenarios, on the model, whose layouts are not meant to live migrate. */
 @Tag("shard-1")
 class ScenariosIT {
 
