@@ -51,7 +51,7 @@ const scenarios = {
   async move({ enter }) {
     const page = await enter(OPERATOR_TOKEN);
     await failOver(page, HOSTILE);
-    await row(page, GROUP, 'Completed', 'default/prod-operator', HOSTILE).waitFor();
+    await row(page, GROUP, 'Completed', 'default:prod-operator', HOSTILE).waitFor();
     assert.equal(await page.locator('main img').count(), 0);
     assert.ok(
       (await download(page, button(page, 'Export CSV'))).includes('"<img src=x onerror=alert(1)> ""quoted"" =1+1'),
