@@ -27,6 +27,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +155,11 @@ public final class Listener extends VerticleBase {
     workers.execute(
         () -> {
           Reply reply = respond(http, certified, body);
-          loop.runOnContext(v -> send(http.response(), reply));
+          try {
+            loop.runOnContext(v -> send(http.response(), reply));
+          } catch (RejectedExecutionException stopped) {
+            log.debug("the server stopped before it could respond", stopped);
+          }
         });
   }
 
