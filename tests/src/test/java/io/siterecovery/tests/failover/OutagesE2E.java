@@ -15,6 +15,7 @@ import static org.awaitility.Awaitility.await;
 import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,18 +52,30 @@ class OutagesE2E {
       "linstor-controller:3370: connect: connection refused";
 
   private static FailoverWorld protectedVm() {
+    return protectedVm("two-at-dr");
+  }
+
+  private static FailoverWorld protectedVm(String layout) {
     FailoverWorld in =
         new FailoverWorld(
             (folder, home, stop, boot) ->
                 EmbeddedWorld.withLayouts(
-                    folder, home, stop, boot, Map.of(VM, DiskLayout.parse("two-at-dr"))));
+                    folder, home, stop, boot, Map.of(VM, DiskLayout.parse(layout))));
     in.primary.apply(group(CANONICAL, NAMESPACE, VM, VM));
     return in;
   }
 
   private static void awaitProtected(FailoverWorld in) {
-    healthy(in.primary, NAMESPACE, VM);
-    await().atMost(TIMEOUT).until(() -> in.dr.run("get", "vm", VM, "-n", NAMESPACE).code() == 0);
+    awaitProtected(in, VM);
+  }
+
+  private static void awaitProtected(FailoverWorld in, String vm) {
+    healthy(in.primary, NAMESPACE, vm);
+    await().atMost(TIMEOUT).until(() -> hasCopy(in, vm));
+  }
+
+  private static boolean hasCopy(FailoverWorld in, String vm) {
+    return in.dr.run("get", "vm", vm, "-n", NAMESPACE).code() == 0;
   }
 
   @Test
@@ -182,6 +195,44 @@ class OutagesE2E {
     }
   }
 
+  @Test
+  void new_disks_are_protected_later_and_only_a_second_loss_freezes_a_vm_with_a_tie_breaker() {
+    try (FailoverWorld in = protectedVm("tiebreaker-third+suspend-io")) {
+      awaitProtected(in);
+      in.world.stopKafka();
+      requestProtection(in, "without-kafka");
+      in.world.startKafka();
+      awaitProtected(in, "without-kafka");
+
+      in.world.controlPlane().kill();
+      requestProtection(in, "without-control-plane");
+      in.world.controlPlane().revive();
+      awaitProtected(in, "without-control-plane");
+
+      String node = instance(in, "{.status.nodeName}");
+      String resource = resource(in);
+      in.world.controlPlane().kill();
+      in.world.stopKafka();
+      in.world.apiServer("cluster3").stop();
+      in.world.linstor().die();
+      in.world.hosts().powerOff(List.of("third-node1"));
+      await().during(OUTAGE).atMost(TIMEOUT).until(() -> in.world.hosts().canWrite(node, resource));
+      in.world.powerOff("cluster2");
+      await().atMost(TIMEOUT).until(() -> in.world.hosts().isFrozen(node, resource));
+      in.world.hosts().powerOn(List.of("third-node1"));
+      await().atMost(TIMEOUT).until(() -> in.world.hosts().canWrite(node, resource));
+    }
+  }
+
+  /** During an outage, a VM starts on a new disk, and its group waits. */
+  private static void requestProtection(FailoverWorld in, String vm) {
+    in.world.addVm(NAMESPACE, vm, DiskLayout.parse("two-at-dr"));
+    in.primary.apply(group(CANONICAL, NAMESPACE, vm, vm));
+    await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, vm), "Running"::equals);
+    last(OUTAGE);
+    assertThat(hasCopy(in, vm)).isFalse();
+  }
+
   /**
    * Without LINSTOR's controller, no disk is attached or created. Each step ends once it is back.
    */
@@ -219,14 +270,13 @@ class OutagesE2E {
 
   private static void keepsWriting(FailoverWorld in) {
     String node = instance(in, "{.status.nodeName}");
-    String resource =
-        in.primary.field(
-            "pvc",
-            in.primary.field("vm", VM, NAMESPACE, "{..claimName}"),
-            NAMESPACE,
-            "{.spec.volumeName}");
     assertThat(phase(in.primary, NAMESPACE, VM)).isEqualTo("Running");
-    assertThat(in.world.hosts().canWrite(node, resource)).isTrue();
+    assertThat(in.world.hosts().canWrite(node, resource(in))).isTrue();
+  }
+
+  private static String resource(FailoverWorld in) {
+    String claim = in.primary.field("vm", VM, NAMESPACE, "{..claimName}");
+    return in.primary.field("pvc", claim, NAMESPACE, "{.spec.volumeName}");
   }
 
   /** A live migration has the disk open on two nodes of its site. Nothing else may. */
