@@ -219,7 +219,8 @@ class OutagesE2E {
       await().during(OUTAGE).atMost(TIMEOUT).until(() -> in.world.hosts().canWrite(node, resource));
       in.world.powerOff("cluster2");
       await().atMost(TIMEOUT).until(() -> in.world.hosts().isFrozen(node, resource));
-      in.world.hosts().powerOn(List.of("third-node1"));
+      // A tie-breaker only preserves a quorum; it takes a replica to regain one.
+      in.world.powerOn("cluster2");
       await().atMost(TIMEOUT).until(() -> in.world.hosts().canWrite(node, resource));
     }
   }
