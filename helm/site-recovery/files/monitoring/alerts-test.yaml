@@ -59,10 +59,10 @@ tests:
       - expr: count(ALERTS{alertname="SiteRecoveryControlPlaneMissing",alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{}', value: 1}]
-  - name: the first failover fails, and its counter appears
+  - name: the first failover fails
     interval: 1m
     input_series:
-      - {series: 'site_recovery_failovers_total{tenant="prod",type="planned",result="Failed"}', values: '_x10 1x50'}
+      - {series: 'site_recovery_last_failed_failover_timestamp_seconds{tenant="prod",type="planned"}', values: '_x10 600x50'}
     promql_expr_test:
       - expr: count by (tenant) (ALERTS{alertname="SiteRecoveryFailoverFailed",alertstate="firing"})
         eval_time: 12m
@@ -70,10 +70,18 @@ tests:
       # The alert resolves automatically.
       - expr: count by (tenant) (ALERTS{alertname="SiteRecoveryFailoverFailed",alertstate="firing"})
         eval_time: 50m
+  - name: monitoring returns long after a failover failed
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_failovers_total{tenant="prod",type="planned",result="Failed"}', values: '1x10 _x40 1x30'}
+      - {series: 'site_recovery_last_failed_failover_timestamp_seconds{tenant="prod",type="planned"}', values: '60x10 _x40 60x30'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="SiteRecoveryFailoverFailed"})
+        eval_time: 55m
   - name: a later failover fails
     interval: 1m
     input_series:
-      - {series: 'site_recovery_failovers_total{tenant="prod",type="emergency",result="Failed"}', values: '1x30 2x30'}
+      - {series: 'site_recovery_last_failed_failover_timestamp_seconds{tenant="prod",type="emergency"}', values: '60x30 1860x30'}
     promql_expr_test:
       - expr: count by (tenant) (ALERTS{alertname="SiteRecoveryFailoverFailed",alertstate="firing"})
         eval_time: 33m

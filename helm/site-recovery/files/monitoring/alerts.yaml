@@ -12,13 +12,8 @@ groups:
           description: "Check the control plane's logs: kubectl -n site-recovery logs deployment/control-plane"
           runbook: docs/runbook.md#no-instance-or-the-wrong-one-runs-a-deployment
       - alert: SiteRecoveryFailoverFailed
-        # A counter that appears with its first failure has no earlier value to increase from.
-        expr: |
-          max by (tenant, type) (
-            increase(site_recovery_failovers_total{result="Failed",type!="dry-run"}[15m]) > 0
-            or site_recovery_failovers_total{result="Failed",type!="dry-run"}
-              unless site_recovery_failovers_total{result="Failed",type!="dry-run"} offset 15m
-          )
+        # After a gap in monitoring, a counter does not show whether its failures are new.
+        expr: time() - max by (tenant, type) (site_recovery_last_failed_failover_timestamp_seconds) < 900
         labels: {severity: critical}
         annotations:
           summary: "A failover of type {{ $labels.type }} failed in deployment {{ $labels.tenant }}."

@@ -67,6 +67,12 @@ public enum Metric {
       Label.TENANT,
       Label.TYPE,
       Label.RESULT),
+  LAST_FAILED_FAILOVER(
+      "site_recovery_last_failed_failover_timestamp_seconds",
+      Kind.GAUGE,
+      "when the last failed failover ended, as Unix time; absent if none is known. Dry runs do not count",
+      Label.TENANT,
+      Label.TYPE),
   FALLBACKS(
       "site_recovery_fallbacks",
       Kind.COUNTER,

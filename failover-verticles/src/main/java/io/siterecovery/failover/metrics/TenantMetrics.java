@@ -49,6 +49,7 @@ public final class TenantMetrics {
   private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
   private final Set<String> waitingRuns = ConcurrentHashMap.newKeySet();
   private final Map<String, String> planObjectives = new ConcurrentHashMap<>();
+  private final Map<String, Instant> lastFailures = new ConcurrentHashMap<>();
   private final Set<String> counted = new LinkedHashSet<>();
   private final AtomicLong version = new AtomicLong(1);
   private volatile GroupCounts sums = GroupCounts.NONE;
@@ -229,6 +230,13 @@ public final class TenantMetrics {
   private void failover(CustomResourceFact failover) {
     JsonNode status = failover.status();
     Instant finished = instant(status.path("finishedAt"));
+    JsonNode spec = failover.spec();
+    boolean dryRun = spec.path("dryRun").asBoolean();
+    String type = dryRun ? "dry-run" : spec.path("failoverType").asText("planned");
+    String result = status.path("state").asText();
+    if (finished != null && !dryRun && result.equals("Failed")) {
+      recordFailure(type, finished);
+    }
     // Failovers that finished before startup were counted by an earlier instance, and
     // completion may be reported more than once.
     if (finished == null || finished.isBefore(startedAt) || !counted.add(failover.meta().uid())) {
@@ -237,15 +245,7 @@ public final class TenantMetrics {
     if (counted.size() > MAX_REMEMBERED) {
       counted.remove(counted.iterator().next());
     }
-    JsonNode spec = failover.spec();
-    Map<Label, String> labels =
-        Map.of(
-            Label.TYPE,
-            spec.path("dryRun").asBoolean()
-                ? "dry-run"
-                : spec.path("failoverType").asText("planned"),
-            Label.RESULT,
-            status.path("state").asText());
+    Map<Label, String> labels = Map.of(Label.TYPE, type, Label.RESULT, result);
     meters.count(Metric.FAILOVERS, labels);
     totals.count(Metric.ALL_FAILOVERS, labels);
     status
@@ -258,6 +258,17 @@ public final class TenantMetrics {
               meters.record(Metric.STEP_SECONDS, label, seconds);
               totals.record(Metric.ALL_STEP_SECONDS, label, seconds);
             });
+  }
+
+  private void recordFailure(String type, Instant at) {
+    boolean first = !lastFailures.containsKey(type);
+    lastFailures.merge(type, at, (one, other) -> one.isAfter(other) ? one : other);
+    if (first) {
+      meters.gauge(
+          Metric.LAST_FAILED_FAILOVER,
+          Map.of(Label.TYPE, type),
+          () -> lastFailures.getOrDefault(type, at).getEpochSecond());
+    }
   }
 
   private static @Nullable Instant instant(JsonNode text) {

@@ -120,6 +120,22 @@ class TenantMetricsTest {
   }
 
   @Test
+  void the_time_of_the_last_failure_includes_those_before_the_start_but_no_dry_run() {
+    TenantMetrics prod = figures("prod");
+    failover(prod, "newer", "{}", ended("Failed", ago(1)));
+    failover(prod, "older", "{}", ended("Failed", ago(9)));
+    failover(prod, "dry", "{\"dryRun\": true}", ended("Failed", ago(-1)));
+    failover(prod, "good", "{}", ended("Completed", ago(-1)));
+
+    assertThat(registry.find("site_recovery_last_failed_failover_timestamp_seconds").gauges())
+        .singleElement()
+        .satisfies(
+            gauge ->
+                assertThat(gauge.value())
+                    .isEqualTo((double) Instant.parse(ago(1)).getEpochSecond()));
+  }
+
+  @Test
   void a_failover_counts_once_when_it_ends() {
     TenantMetrics prod = figures("prod");
     failover(prod, "old", "{}", ended("Completed", ago(1)));
