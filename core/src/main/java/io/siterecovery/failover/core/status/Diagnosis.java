@@ -44,6 +44,8 @@ public record Diagnosis(
     boolean checking) {
   public static final Duration TO_CONFIRM = Duration.ofSeconds(3);
 
+  static final String NEVER_REPORTED = "no report from any node agent";
+
   /** With its default timeouts, DRBD reports a dead peer as connected for about half as long. */
   private static final Duration TO_NOTICE = Duration.ofSeconds(20);
 
@@ -197,7 +199,7 @@ public record Diagnosis(
             : checks
                 .agents()
                 .map(at -> "node agents not reporting since " + shown(at))
-                .orElse("no report from any node agent");
+                .orElse(NEVER_REPORTED);
     return List.of(
         outage.filter(Outage.Credential.class::isInstance).map(Outage::description).orElse(api),
         outage.filter(Outage.Kafka.class::isInstance).map(Outage::description).orElse(agents),

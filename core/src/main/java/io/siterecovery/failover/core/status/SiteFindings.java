@@ -112,6 +112,14 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
               .raise(subject, name + " has stopped answering. Checking whether it is down")
               .withDetails(checks));
     }
+    if (health == SiteHealth.AGENTS_DOWN && isBeingInstalled(site)) {
+      return Optional.of(
+          FindingType.CHECKING
+              .raise(subject, "Waiting for the first report of the node agents on " + name)
+              .withDetails(
+                  List.of(
+                      "If they have no Kafka credential yet, run: pgctl deployment connect-agents")));
+    }
     if (health == SiteHealth.LINK_DOWN) {
       return returning.isPresent() || state.isLinkExplained()
           ? Optional.empty()
@@ -126,6 +134,12 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
                 .withDetails(checks)
                 .withAction(Action.of(Action.EXPLAIN));
     return Optional.of(finding.withSince(site.since()));
+  }
+
+  /** A deployment becomes Active only after agents at both sites have reported. */
+  private boolean isBeingInstalled(SiteStatus site) {
+    return "Observing".equals(state.zone().phase())
+        && items(site.witnesses()).anyMatch(Diagnosis.NEVER_REPORTED::equals);
   }
 
   /** It is about neither site, so the reports of both make one finding. */

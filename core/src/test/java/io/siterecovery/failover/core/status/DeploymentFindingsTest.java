@@ -44,12 +44,30 @@ class DeploymentFindingsTest {
   private final Map<String, List<DownNode>> downNodes = new HashMap<>();
   private final Map<String, Instant> expiry = new HashMap<>();
   private Instant now = START;
+  private String agents = "node agents reporting";
 
   @Test
   void a_ready_group_and_a_vm_that_is_stopped_on_purpose_are_no_findings() {
     assertThat(findings()).isEmpty();
     vm(web).put("state", "Stopped").put("availability", "Stopped");
     assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void a_new_deployment_waits_for_agents_that_have_never_reported() {
+    groups.clear();
+    SITES.forEach(site -> verdicts.put(site, "AgentsDown"));
+    zone.put("phase", "Observing");
+    agents = Diagnosis.NEVER_REPORTED;
+    assertThat(reasons()).containsExactly("Checking", "Checking");
+    assertThat(findings().getFirst().message())
+        .isEqualTo("Waiting for the first report of the node agents on east");
+
+    zone.put("phase", "Active");
+    assertThat(reasons()).containsOnly("AgentsDown Explain");
+    zone.put("phase", "Observing");
+    agents = "node agents not reporting since " + START;
+    assertThat(reasons()).containsOnly("AgentsDown Explain");
   }
 
   @Test
@@ -320,7 +338,9 @@ class DeploymentFindingsTest {
             sites
                 .addObject()
                 .put("name", site)
-                .put("verdict", verdicts.getOrDefault(site, "Healthy")));
+                .put("verdict", verdicts.getOrDefault(site, "Healthy"))
+                .putArray("witnesses")
+                .add(agents));
     return DeploymentFindings.of(
         new DeploymentState(
             SITES,

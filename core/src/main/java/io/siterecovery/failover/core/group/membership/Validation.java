@@ -274,7 +274,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     return disk.pvc().map(PersistentVolumeClaimFact::stateOf).isPresent()
         ? "holds the VM's TPM, EFI or changed block tracking state; set vmStateStorageClass in the KubeVirt"
             + " configuration to a replicated storage class and let KubeVirt recreate the PVC"
-        : "copy the disk to a replicated storage class, or add a replica at the other site";
+        : "move the disk to a replicated storage class (see docs/existing-vms.md), or add a replica at the other site";
   }
 
   private static void classReplicates(
