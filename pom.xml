@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.siterecovery</groupId>
   <artifactId>site-recovery</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Site Recovery</name>
 
@@ -15,6 +15,7 @@
     <module>platform</module>
     <module>drbd-agent</module>
     <module>drbd-operator</module>
+    <module>broker</module>
     <!-- Listed early because its tests mostly wait. -->
     <module>sandbox</module>
     <module>cluster-watchers</module>
@@ -29,6 +30,8 @@
   </modules>
 
   <properties>
+    <!-- The product's version. After changing it, regenerate the charts' files (see docs/contributing.md). -->
+    <revision>0.2.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes jars, and therefore images, reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -47,6 +50,7 @@
     <cel.version>0.11.0</cel.version>
     <bucket4j.version>8.19.0</bucket4j.version>
     <caffeine.version>3.2.2</caffeine.version>
+    <bouncycastle.version>1.84</bouncycastle.version>
     <itu.version>1.14.0</itu.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -89,6 +93,7 @@
       <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>drbd-agent</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>drbd-operator</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.siterecovery</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>failover-verticles</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>tenant-manager</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.siterecovery</groupId><artifactId>site-manager</artifactId><version>${project.version}</version></dependency>
@@ -115,6 +120,7 @@
       <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>${cel.version}</version></dependency>
       <dependency><groupId>com.bucket4j</groupId><artifactId>bucket4j_jdk17-core</artifactId><version>${bucket4j.version}</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.ethlo.time</groupId><artifactId>itu</artifactId><version>${itu.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
@@ -235,6 +241,23 @@
                   <includes><include>io.vertx:*:[${vertx.version}]</include></includes>
                 </bannedDependencies>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- "mvn install" must write the version into the POMs, or other projects cannot depend on them. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals><goal>flatten</goal></goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -132,7 +132,7 @@ run_build() {
     done
     if ! (cd "$root" && mvn -B -ntp -Dmaven.test.skip=true -Dcyclonedx.skip -Dpgctl.image.skip -Dpage.optional=true -pl "$modules" -am package) 2>&1 </dev/null 9>&- |
         tee "$log" | { grep --line-buffered -E '^\[INFO\] Building .*:: .*\[[0-9]+/[0-9]+\]' || true; } |
-        sed -u 's/^.*Building Site Recovery[: ]*\(.*\) [^ ]*SNAPSHOT *\(\[.*\]\)$/  \2 \1/'; then
+        sed -u 's/^.*Building Site Recovery[: ]*\(.*\) [0-9][^ ]* *\(\[.*\]\)$/  \2 \1/'; then
         grep -E '^\[ERROR\]|BUILD FAILURE' "$log" | head -n 30 >&2
         die "the build failed; see $log for the full output"
     fi

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>0.1.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.siterecovery</groupId><artifactId>site-recovery</artifactId><version>${revision}</version></parent>
   <artifactId>tests</artifactId>
   <name>Site Recovery :: tests</name>
   <description>Cross-module tests: architecture rules, end-to-end tests and benchmarks</description>
@@ -12,6 +12,7 @@
     <dependency><groupId>io.siterecovery</groupId><artifactId>failover-verticles</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>tenant-manager</artifactId></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>site-manager</artifactId></dependency>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>broker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.siterecovery</groupId><artifactId>pgctl</artifactId></dependency>
     <!-- Runs as a separate process, so its class path must be built before the tests run. -->
     <dependency><groupId>io.siterecovery</groupId><artifactId>control-plane</artifactId><version>${project.version}</version><type>pom</type><scope>runtime</scope></dependency>

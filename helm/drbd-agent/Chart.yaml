@@ -2,6 +2,7 @@ apiVersion: v2
 name: drbd-agent
 description: Site Recovery node agent, CRDs and RBAC rules. Install on each workload cluster.
 type: application
-version: 0.1.6
-appVersion: 0.1.0-SNAPSHOT
+# Both versions are generated from the revision in pom.xml.
+version: 0.2.0
+appVersion: 0.2.0
 kubeVersion: ">=1.28.0-0"

@@ -47,6 +47,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
@@ -59,7 +60,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "Protect groups of VMs and fail them over between two clusters.",
       "In an emergency, start with: pgctl status"
     },
-    version = Pgctl.VERSION,
+    versionProvider = Pgctl.Version.class,
     mixinStandardHelpOptions = true,
     sortOptions = false,
     resourceBundle = "io.siterecovery.pgctl.help",
@@ -67,6 +68,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Pgctl implements Callable<Integer> {
 
   static final String VERSION = "pgctl " + Release.VERSION;
+
+  /** Answers {@code --version}. */
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {VERSION};
+    }
+  }
 
   /** The commands in help page order. Each is created on demand to keep startup fast. */
   private static final Map<String, Supplier<Callable<Integer>>> COMMANDS = commands();
