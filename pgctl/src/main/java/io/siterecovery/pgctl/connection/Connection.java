@@ -199,9 +199,11 @@ public final class Connection {
   }
 
   private List<Path> kubectlFiles() {
-    if (options.kubeconfig != null) {
-      return List.of(options.kubeconfig);
-    }
+    return options.kubeconfig != null ? List.of(options.kubeconfig) : defaultKubeconfigs();
+  }
+
+  /** The files that kubectl reads without {@code --kubeconfig}. */
+  public static List<Path> defaultKubeconfigs() {
     String variable = System.getenv("KUBECONFIG");
     return variable == null || variable.isEmpty()
         ? List.of(Settings.userHome().resolve(".kube/config"))

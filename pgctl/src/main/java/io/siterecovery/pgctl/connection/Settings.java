@@ -95,7 +95,7 @@ public final class Settings {
   }
 
   /** The home directory as kubectl finds it, from {@code HOME}. The JDK ignores that variable. */
-  static Path userHome() {
+  public static Path userHome() {
     String home = System.getenv("HOME");
     return Path.of(home != null ? home : System.getProperty("user.home"));
   }

@@ -1,30 +1,18 @@
 package io.siterecovery.pgctl.deployment;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.model.ProtectionZoneSpec;
-import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.cli.ExitCodes;
-import io.siterecovery.pgctl.cli.Seconds;
 import io.siterecovery.pgctl.cli.UsageError;
-import io.siterecovery.pgctl.cluster.DeploymentFile;
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.cluster.TextFile;
 import io.siterecovery.pgctl.connection.ClusterOptions;
 import io.siterecovery.pgctl.deployment.verify.VerifyCommand;
 import io.siterecovery.pgctl.output.OutputFormat;
-import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,11 +24,12 @@ import picocli.CommandLine.TypeConversionException;
     name = "deployment",
     description = "Create, inspect, verify and delete deployments.",
     subcommands = {
-      DeploymentCommand.Create.class,
+      CreateDeploymentCommand.class,
       DeploymentCommand.Lister.class,
       DeploymentCommand.Get.class,
       DeploymentCommand.Preflight.class,
       VerifyCommand.class,
+      ConnectAgentsCommand.class,
       ReplaceCredentialCommand.class,
       ReplaceSiteCommand.class,
       RebuildReplicasCommand.class,
@@ -51,7 +40,7 @@ public final class DeploymentCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw new UsageError(
-        "a subcommand is required: create, list, get, preflight, verify, replace-credential, replace-site, rebuild-replicas or delete");
+        "a subcommand is required: create, list, get, preflight, verify, connect-agents, replace-credential, replace-site, rebuild-replicas or delete");
   }
 
   /** A cluster argument: {@code <name>=<kubeconfig>}. */
@@ -65,169 +54,6 @@ public final class DeploymentCommand implements Callable<Integer> {
       }
       return new ClusterArgument(
           argument.substring(0, equals), Path.of(argument.substring(equals + 1)));
-    }
-  }
-
-  /** {@code pgctl deployment create}. */
-  @Command(name = "create", description = "Create a deployment and wait until it is active.")
-  static final class Create implements Callable<Integer> {
-
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
-    @Parameters(
-        index = "0",
-        arity = "0..1",
-        paramLabel = "NAME",
-        description = "Name of the deployment.")
-    private @Nullable String name;
-
-    @Option(
-        names = "--primary",
-        paramLabel = "CLUSTER=KUBECONFIG",
-        description =
-            "Name and kubeconfig of the primary cluster. Generate the file with pgctl kubeconfig.")
-    private @Nullable ClusterArgument primary;
-
-    @Option(
-        names = "--dr",
-        paramLabel = "CLUSTER=KUBECONFIG",
-        description = "Name and kubeconfig of the DR cluster.")
-    private @Nullable ClusterArgument dr;
-
-    @Option(
-        names = "--namespaces",
-        paramLabel = "NAMESPACE",
-        split = ",",
-        description = "Namespaces that the deployment manages (default: all).")
-    private @Nullable List<String> namespaces;
-
-    @Option(
-        names = "--allowed-cidrs",
-        paramLabel = "RANGE",
-        split = ",",
-        description = "Address ranges that its clusters may use, including local ranges.")
-    private @Nullable List<String> allowedCidrs;
-
-    @Option(
-        names = "--failure-response",
-        paramLabel = "Manual|Automatic",
-        description = "Whether to fail over automatically when a site is lost (default: Manual).")
-    private @Nullable String failureResponse;
-
-    @Option(
-        names = "--drbd-actions",
-        paramLabel = "Agent|Manual",
-        description = "Whether node agents or an operator run DRBD commands (default: Agent).")
-    private @Nullable String drbdActions;
-
-    @Option(
-        names = {"-f", "--file"},
-        paramLabel = "FILE",
-        description =
-            "Read the deployment from a JSON or YAML file, which can set every API field.")
-    private @Nullable Path file;
-
-    @Option(
-        names = "--no-wait",
-        description = "Return without waiting for the deployment to become active.")
-    private boolean noWait;
-
-    @Option(
-        names = "--timeout",
-        paramLabel = "SECONDS",
-        converter = Seconds.class,
-        description = "How long to wait (default: 300).")
-    private int timeout = 300;
-
-    @Mixin private final Onboarding onboarding = new Onboarding();
-    @Mixin final ClusterOptions clusterOptions = onboarding.clusters.options;
-
-    @Override
-    public Integer call() {
-      Terminal terminal = onboarding.clusters.terminal();
-      String created =
-          (file == null ? createFromOptions() : createFrom(file)).path("name").asText();
-      terminal.success("Created deployment " + created);
-      return noWait ? 0 : await(terminal, created);
-    }
-
-    private int await(Terminal terminal, String deployment) {
-      long end = System.nanoTime() + Duration.ofSeconds(timeout).toNanos();
-      String phase = "";
-      try (ProgressPrinter printer = new ProgressPrinter(terminal, "Provisioning")) {
-        while (System.nanoTime() < end) {
-          JsonNode now = onboarding.api().get(Onboarding.of(deployment));
-          phase = now.path("phase").asText();
-          printer.update(phase + ": " + now.path("message").asText());
-          if (phase.equals("Active") || phase.equals("Failed")) {
-            break;
-          }
-          LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-        }
-      }
-      if (phase.equals("Active")) {
-        terminal.success("The deployment is active. You can now create protection groups");
-        return 0;
-      }
-      terminal.failure("The deployment did not become active: its phase is " + phase);
-      terminal.println("  Find the cause:  pgctl deployment preflight " + deployment);
-      return ExitCodes.FAILED;
-    }
-
-    private JsonNode createFrom(Path path) {
-      if (Stream.of(primary, dr, namespaces, allowedCidrs, failureResponse, drbdActions)
-          .anyMatch(Objects::nonNull)) {
-        throw new UsageError(
-            "--file cannot be combined with other deployment options. Set them in the file");
-      }
-      DeploymentFile request = new DeploymentFile(path);
-      String inFile = request.content().path("name").asText();
-      if (name != null && !name.equals(inFile)) {
-        throw new UsageError(
-            "NAME is %s, but the name in %s is %s"
-                .formatted(Failure.quoted(name), path, Failure.quoted(inFile)));
-      }
-      try {
-        return onboarding.api().create(Onboarding.DEPLOYMENTS, request.content());
-      } catch (Failure e) {
-        throw request.located(e);
-      }
-    }
-
-    private JsonNode createFromOptions() {
-      if (name == null || primary == null || dr == null) {
-        throw Failure.configuration("NAME, --primary and --dr are required unless you use --file");
-      }
-      ObjectNode manifest = ResourceJson.mapper().createObjectNode().put("name", name);
-      ObjectNode clusters = manifest.putObject("clusters");
-      clusters.set("primary", cluster(primary));
-      clusters.set("dr", cluster(dr));
-      if (namespaces != null) {
-        namespaces.forEach(manifest.withArray("/namespaces")::add);
-      }
-      if (allowedCidrs != null) {
-        allowedCidrs.forEach(manifest.withArray("/allowedCidrs")::add);
-      }
-      if (failureResponse != null) {
-        manifest.put("failureResponse", failureResponse);
-      }
-      manifest.put(
-          "drbdActions", Objects.requireNonNullElse(drbdActions, ProtectionZoneSpec.AGENT));
-      try {
-        return onboarding.api().create(Onboarding.DEPLOYMENTS, manifest);
-      } catch (Failure e) {
-        ClusterArgument at = e.pointer().startsWith("/clusters/dr/") ? dr : primary;
-        throw e.pointer().endsWith("/kubeconfig")
-            ? new Failure(e.kind(), at.kubeconfig() + ": " + e.sentence())
-            : e;
-      }
-    }
-
-    private static ObjectNode cluster(ClusterArgument cluster) {
-      return ResourceJson.mapper()
-          .createObjectNode()
-          .put("name", cluster.name())
-          .put("kubeconfig", TextFile.read(cluster.kubeconfig()));
     }
   }
 

@@ -89,16 +89,18 @@ public final class KubeconfigCommand implements Callable<Integer> {
               + api.name()
               + " does not use verified TLS, which is required. Use an https server without insecure-skip-tls-verify");
     }
-    apply(api, namespace());
-    for (JsonNode object : rbacObjects()) {
-      apply(api, object);
+    String namespace = Installation.ofControlPlaneAccess(api).namespace();
+    // A chart in another namespace has created these objects there.
+    if (namespace.equals(NAMESPACE)) {
+      apply(api, namespace());
+      rbacObjects().forEach(object -> apply(api, object));
     }
     ObjectNode request = ResourceJson.mapper().createObjectNode();
     request.put("apiVersion", "authentication.k8s.io/v1").put("kind", "TokenRequest");
     request.putObject("spec").put("expirationSeconds", hours * HOUR);
     JsonNode status =
         api.create(
-                ApiServer.path(ResourceKind.SERVICE_ACCOUNT, NAMESPACE, ACCOUNT) + "/token",
+                ApiServer.path(ResourceKind.SERVICE_ACCOUNT, namespace, ACCOUNT) + "/token",
                 request)
             .path("status");
     return new Issued(

@@ -1,6 +1,10 @@
 package io.siterecovery.pgctl.deployment;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.Config;
+import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.Addresses;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -11,6 +15,8 @@ import io.siterecovery.pgctl.connection.Settings;
 import io.siterecovery.pgctl.connection.Site.Role;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,6 +25,9 @@ final class Onboarding {
 
   static final String DEPLOYMENTS = "/deployments";
 
+  private static final String NAME = "the onboarding API";
+  private static final String SERVICE = "tenant-manager";
+  private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
   private static final String VERSION = "/api/v1";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -26,13 +35,14 @@ final class Onboarding {
       names = "--server",
       paramLabel = "URL",
       description =
-          "Address of the onboarding API (default: ONBOARDING_SERVER in the configuration).")
+          "Address of the onboarding API (default: ONBOARDING_SERVER in the configuration, or else through the quorum cluster's API server).")
   private @Nullable String server;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "File with a quorum cluster token (default: the token in its kubeconfig).")
+      description =
+          "File with a quorum cluster token (default: the token in its kubeconfig, or else a new one).")
   private @Nullable Path tokenFile;
 
   @Option(
@@ -44,6 +54,7 @@ final class Onboarding {
   final Connection clusters = new Connection();
 
   private @Nullable ApiServer api;
+  private @Nullable Installation installation;
 
   static String of(String deployment) {
     return DEPLOYMENTS + "/" + ApiServer.segment("deployment", deployment);
@@ -53,29 +64,92 @@ final class Onboarding {
     return server != null || clusters.settings().value(Settings.ONBOARDING_SERVER) != null;
   }
 
+  /** With two clusters, the control plane runs at the DR site. */
+  static ApiServer quorum(Connection clusters) {
+    return clusters
+        .site(Role.QUORUM)
+        .or(() -> clusters.site(Role.DR))
+        .orElse(clusters.sites().getFirst())
+        .api();
+  }
+
+  Installation installation() {
+    if (installation == null) {
+      installation = Installation.ofControlPlane(quorum(clusters));
+    }
+    return installation;
+  }
+
   ApiServer api() {
     if (api == null) {
       String address =
           server != null ? server : clusters.settings().value(Settings.ONBOARDING_SERVER);
-      if (address == null) {
-        throw Failure.configuration(
-            "the address of the onboarding API is not set. Use --server, or set ONBOARDING_SERVER in "
-                + clusters.settings().folder().resolve("config"));
-      }
-      String base =
-          Addresses.server(address)
-              .orElseThrow(
-                  () ->
-                      Failure.configuration(
-                          "--server is " + Addresses.quoted(address) + "; it " + Addresses.RULE))
-              .toString();
-      Config access = Config.empty();
-      access.setMasterUrl(base.endsWith(VERSION) ? base : base + VERSION);
-      access.setCaCertData(authorities == null ? null : TextFile.read(authorities));
-      access.setOauthToken(token());
-      api = new ApiServer("the onboarding API", access, TIMEOUT);
+      api = address == null ? throughApiServer() : at(address);
     }
     return api;
+  }
+
+  /** Right after {@code helm install}, the API is still starting. */
+  void awaitStart(Duration timeout) {
+    if (isConfigured()) {
+      return;
+    }
+    Installation quorum = installation();
+    Optional<JsonNode> started =
+        Poll.until(
+            timeout,
+            () -> {
+              JsonNode now =
+                  quorum.find(ResourceKind.DEPLOYMENT, SERVICE).orElseThrow(this::notInstalled);
+              if (now.at("/status/availableReplicas").asInt() > 0) {
+                return Optional.of(now);
+              }
+              quorum.failIfAnImageIsMissing();
+              return Optional.empty();
+            });
+    if (started.isEmpty()) {
+      throw new Failure(
+          Failure.Kind.REFUSED,
+          "the onboarding API has not started. To find the cause, run on %s: kubectl -n %s describe pods"
+              .formatted(quorum.api().name(), quorum.namespace()));
+    }
+  }
+
+  private ApiServer throughApiServer() {
+    Installation quorum = installation();
+    JsonNode service = quorum.find(ResourceKind.SERVICE, SERVICE).orElseThrow(this::notInstalled);
+    String scheme = service.at("/spec/ports/0/appProtocol").asText("http");
+    return quorum
+        .api()
+        .behindProxy(
+            NAME,
+            quorum.path(ResourceKind.SERVICE, scheme + ":" + SERVICE + ":http")
+                + "/proxy"
+                + VERSION,
+            Map.of("Site-Recovery-Authorization", "Bearer " + token()),
+            TIMEOUT);
+  }
+
+  private Failure notInstalled() {
+    return Failure.configuration(
+        "the onboarding API was not found on %s. Install the site-recovery chart there, or use --server, or set ONBOARDING_SERVER in %s"
+            .formatted(
+                installation().api().name(), clusters.settings().folder().resolve("config")));
+  }
+
+  private ApiServer at(String address) {
+    String base =
+        Addresses.server(address)
+            .orElseThrow(
+                () ->
+                    Failure.configuration(
+                        "--server is " + Addresses.quoted(address) + "; it " + Addresses.RULE))
+            .toString();
+    Config access = Config.empty();
+    access.setMasterUrl(base.endsWith(VERSION) ? base : base + VERSION);
+    access.setCaCertData(authorities == null ? null : TextFile.read(authorities));
+    access.setOauthToken(token());
+    return new ApiServer(NAME, access, TIMEOUT);
   }
 
   private String token() {
@@ -86,18 +160,29 @@ final class Onboarding {
       }
       return text;
     }
-    String token =
-        clusters
-            .site(Role.QUORUM)
-            .orElse(clusters.sites().getFirst())
-            .api()
-            .access()
-            .getOauthToken();
-    if (token == null) {
-      throw Failure.configuration(
-          "the onboarding API requires a token, but the quorum cluster's kubeconfig has none."
-              + " Run kubectl create token <account> > FILE, then add --token-file FILE");
+    String own = quorum(clusters).access().getOauthToken();
+    return own != null ? own : administratorToken();
+  }
+
+  /** For a user with a client certificate, which only the API server can verify. */
+  private String administratorToken() {
+    ObjectNode request = ResourceJson.mapper().createObjectNode();
+    request.put("apiVersion", "authentication.k8s.io/v1").put("kind", "TokenRequest");
+    request.putObject("spec").put("expirationSeconds", TOKEN_LIFETIME.toSeconds());
+    Installation quorum = installation();
+    try {
+      return quorum
+          .api()
+          .create(
+              quorum.path(ResourceKind.SERVICE_ACCOUNT, "siterecovery-admin") + "/token", request)
+          .at("/status/token")
+          .asText();
+    } catch (Failure e) {
+      throw e.kind() == Failure.Kind.NOT_FOUND || e.kind() == Failure.Kind.FORBIDDEN
+          ? Failure.configuration(
+              "the onboarding API requires a token, but the quorum cluster's kubeconfig has none, and pgctl cannot create one."
+                  + " Run kubectl create token <account> > FILE, then add --token-file FILE")
+          : e;
     }
-    return token;
   }
 }

@@ -68,7 +68,7 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
               + Failure.quoted(name)
               + ". To list deployments, run: pgctl deployment list");
     }
-    ApiServer quorum = clusters.site(Site.Role.QUORUM).orElse(clusters.sites().getFirst()).api();
+    ApiServer quorum = Onboarding.quorum(clusters);
     Zone zone =
         quorum.list(ResourceKind.PROTECTION_ZONE, "dr-" + name).stream()
             .map(Zone::new)

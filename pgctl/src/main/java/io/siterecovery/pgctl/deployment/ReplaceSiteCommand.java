@@ -118,8 +118,8 @@ final class ReplaceSiteCommand implements Callable<Integer> {
         "  1. Register your own kubeconfig for it, if you have not yet:  pgctl config add-cluster --name %s --kubeconfig <file> --role %s"
             .formatted(replaced, role));
     terminal.println(
-        "  2. Install its node agents, using the Secret site-%s-agents from the quorum cluster."
-            .formatted(siteId));
+        "  2. Install its node agents, and give them the Secret site-%s-agents:  pgctl deployment connect-agents %s"
+            .formatted(siteId, replaced));
     terminal.println(
         "  3. Create the missing replicas:  "
             + terminal.bold("pgctl deployment rebuild-replicas " + name));

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.Release;
 import io.siterecovery.pgctl.FakeClusters;
 import io.siterecovery.pgctl.cli.UsageError;
 import io.siterecovery.pgctl.config.ConfigViewCommand;
@@ -338,7 +339,10 @@ class GroupCommandsTest {
     assertThat(clusters.run(VersionCommand::new)).isEqualTo(1);
     assertThat(clusters.printed())
         .contains(
-            "Client Version: 0.1", "Control Plane Version: 0.2.0", "(two): v1.33.0", "one: down");
+            "Client Version: " + Release.VERSION,
+            "Control Plane Version: 0.2.0",
+            "(two): v1.33.0",
+            "one: down");
   }
 
   private int add(String... arguments) throws Exception {

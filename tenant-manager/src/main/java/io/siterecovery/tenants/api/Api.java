@@ -260,8 +260,11 @@ public final class Api {
     return String.valueOf(context.request().remoteAddress().hostAddress());
   }
 
+  /** The API server's proxy removes the Authorization header, so its clients send a second one. */
   private static String authorization(RoutingContext context) {
-    return Objects.requireNonNullElse(context.request().getHeader("Authorization"), "");
+    String proxied = context.request().getHeader("Site-Recovery-Authorization");
+    return Objects.requireNonNullElse(
+        context.request().getHeader("Authorization"), Objects.requireNonNullElse(proxied, ""));
   }
 
   private static Caller caller(RoutingContext context) {
