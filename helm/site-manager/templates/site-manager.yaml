@@ -1,8 +1,9 @@
+{{- $name := .Values.name | default "site-manager" }}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.certificateSecret) }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: site-manager
+  name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "site-manager.labels" . | nindent 4 }}
 spec:
@@ -134,7 +135,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: site-manager
+  name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "site-manager.labels" . | nindent 4 }}
 spec:
@@ -146,7 +147,7 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: site-manager
+  name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "site-manager.labels" . | nindent 4 }}
 spec:
@@ -171,7 +172,7 @@ spec:
 apiVersion: cilium.io/v2
 kind: CiliumNetworkPolicy
 metadata:
-  name: site-manager
+  name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "site-manager.labels" . | nindent 4 }}
 spec:
@@ -186,13 +187,13 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: site-manager
+  name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "site-manager.labels" . | nindent 4 }}
   {{- $annotations := deepCopy (.Values.ingress.annotations | default dict) }}
   {{- if .Values.certificateSecret }}
   {{- /* Ingress controllers use plain HTTP to the pod by default. */}}
-  {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS") }}
+  {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS" "route.openshift.io/termination" "reencrypt") }}
   {{- end }}
   {{- with $annotations }}
   annotations:
@@ -212,7 +213,7 @@ spec:
             pathType: Prefix
             backend:
               service:
-                name: site-manager
+                name: {{ $name }}
                 port: {name: http}
   {{- if .Values.ingress.tlsSecret }}
   tls:

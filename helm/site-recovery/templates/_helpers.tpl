@@ -52,9 +52,24 @@ capabilities:
 {{- if or (eq .root.Values.monitoring.objects "Always") (and (eq .root.Values.monitoring.objects "IfPresent") (.root.Capabilities.APIVersions.Has $kind)) }}yes{{ end }}
 {{- end }}
 
+{{/* Not empty if the chart runs the broker. Values that describe another Kafka mean that its address was forgotten. */}}
+{{- define "site-recovery.includesBroker" -}}
+{{- with .Values.kafka }}
+{{- if not .bootstrapServers }}
+{{- if or $.Values.strimzi.create .caSecret (ne .securityProtocol "SASL_SSL") (ne (.saslMechanism | default "SCRAM-SHA-512") "SCRAM-SHA-512") }}
+{{- fail "kafka.bootstrapServers is missing: set it to the host:port of your Kafka brokers, for example --set kafka.bootstrapServers=kafka.kafka:9093. To use the included broker, reset strimzi.create and the other kafka values instead" }}
+{{- end }}yes
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "site-recovery.kafkaCaSecret" -}}
+{{- if include "site-recovery.includesBroker" . }}broker-connection{{ else }}{{ .Values.kafka.caSecret | default "" }}{{ end }}
+{{- end }}
+
 {{- define "site-recovery.settings" -}}
 - name: SITE_RECOVERY_KAFKA_BOOTSTRAP_SERVERS
-  value: {{ required "kafka.bootstrapServers is missing: set it to the host:port of the Kafka brokers, for example --set kafka.bootstrapServers=kafka.kafka:9093" .root.Values.kafka.bootstrapServers | quote }}
+  value: {{ .root.Values.kafka.bootstrapServers | default (printf "broker.%s.svc:9093" .root.Release.Namespace) | quote }}
 - name: SITE_RECOVERY_KAFKA_SECURITY_PROTOCOL
   value: {{ .root.Values.kafka.securityProtocol }}
 {{- if ne .root.Values.kafka.securityProtocol "PLAINTEXT" }}
@@ -63,7 +78,7 @@ capabilities:
 - name: SITE_RECOVERY_KAFKA_LOGIN_DIR
   value: /etc/site-recovery/login
 {{- end }}
-{{- if .root.Values.kafka.caSecret }}
+{{- if include "site-recovery.kafkaCaSecret" .root }}
 - name: SITE_RECOVERY_KAFKA_CA_FILE
   value: /etc/site-recovery/kafka/ca.crt
 {{- end }}
@@ -74,7 +89,7 @@ capabilities:
 {{- if ne .root.Values.kafka.securityProtocol "PLAINTEXT" }}
 - {name: login, mountPath: /etc/site-recovery/login, readOnly: true}
 {{- end }}
-{{- if .root.Values.kafka.caSecret }}
+{{- if include "site-recovery.kafkaCaSecret" .root }}
 - {name: kafka, mountPath: /etc/site-recovery/kafka, readOnly: true}
 {{- end }}
 {{- end }}
@@ -84,8 +99,8 @@ capabilities:
 - name: login
   secret: {secretName: {{ .kafkaSecret }}}
 {{- end }}
-{{- if .root.Values.kafka.caSecret }}
+{{- if include "site-recovery.kafkaCaSecret" .root }}
 - name: kafka
-  secret: {secretName: {{ .root.Values.kafka.caSecret }}}
+  secret: {secretName: {{ include "site-recovery.kafkaCaSecret" .root }}}
 {{- end }}
 {{- end }}

@@ -36,7 +36,18 @@ metadata:
 spec:
   {{- $console := print "console: \"" (trimSuffix "/" (.Values.monitoring.consoleUrl | default "")) }}
   {{- $docs := print "runbook: " (trimSuffix "/" (.Values.monitoring.docsUrl | default "docs")) }}
-  {{- .Files.Get "files/monitoring/alerts.yaml" | replace "console: \"" $console | replace "runbook: docs" $docs | nindent 2 }}
+  {{- .Files.Get "files/monitoring/alerts.yaml" | replace "console: \"" $console | replace "runbook: docs" $docs | trim | nindent 2 }}
+  {{- if .Values.monitoring.testAlert }}
+    - name: site-recovery-test
+      rules:
+        # It depends on a metric, so it also shows that Prometheus scrapes the control plane.
+        - alert: SiteRecoveryTest
+          expr: count by (tenant) (site_recovery_groups)
+          labels: {severity: critical}
+          annotations:
+            summary: "This is a test of the alerts of deployment {{ "{{ $labels.tenant }}" }}. Nothing is wrong."
+            description: "To end the test, upgrade the site-recovery chart with --set monitoring.testAlert=false."
+  {{- end }}
 ---
 # Loaded by Grafana's dashboard sidecar.
 apiVersion: v1

@@ -1,5 +1,7 @@
 {{- if .Values.networkPolicy.enabled }}
-{{- range $component := list "control-plane" "tenant-manager" }}
+{{- $components := list "control-plane" "tenant-manager" }}
+{{- if include "site-recovery.includesBroker" . }}{{ $components = append $components "broker" }}{{ end }}
+{{- range $component := $components }}
 {{- $this := dict "root" $ "component" $component }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -14,6 +16,9 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     - ports: [{protocol: TCP, port: 8080}]
+    {{- if eq $component "broker" }}
+    - ports: [{protocol: TCP, port: 9093}, {protocol: TCP, port: 9094}]
+    {{- end }}
   egress:
     # DNS. On OpenShift the DNS pods listen on 5353.
     - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}, {protocol: UDP, port: 5353}]

@@ -38,7 +38,7 @@ spec:
             - name: SITE_RECOVERY_NAMESPACE
               value: {{ .Release.Namespace | quote }}
             - name: SITE_RECOVERY_KAFKA_REPLICATION
-              value: {{ .Values.tenantManager.kafkaReplication | quote }}
+              value: {{ include "site-recovery.includesBroker" . | empty | ternary .Values.tenantManager.kafkaReplication 1 | quote }}
             - name: SITE_RECOVERY_FORBIDDEN_CIDRS
               value: {{ join "," .Values.tenantManager.forbiddenCidrs | quote }}
             {{- if .Values.tenantManager.certificateSecret }}
@@ -87,4 +87,4 @@ metadata:
 spec:
   selector: {{- include "site-recovery.selector" $this | nindent 4 }}
   ports:
-    - {name: http, port: 8080, targetPort: http}
+    - {name: http, port: 8080, targetPort: http{{ if .Values.tenantManager.certificateSecret }}, appProtocol: https{{ end }}}
