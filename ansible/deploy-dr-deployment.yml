@@ -28,30 +28,22 @@
       vars:
         cluster: "{{ target_cluster }}"
         cluster_role: "{{ target_role }}"
-      when: target_cluster | length > 0
+      when: target_cluster | length > 0 and has_kubectl
 
     - name: Read the values of the installed release
-      kubernetes.core.helm_info:
-        binary_path: "{{ helm_path }}"
+      ansible.builtin.include_tasks: tasks/values.yml
+      vars:
         kubeconfig: "{{ kubeconfigs[target_role] }}"
-        release_name: "{{ 'site-recovery' if target_role == 'quorum' else 'drbd-agent' }}"
-        release_namespace: "{{ platform_namespace }}"
-      register: installed
+        release: "{{ 'site-recovery' if target_role == 'quorum' else 'drbd-agent' }}"
       when: findings | length == 0
 
     # Helm resets any value that an upgrade does not pass again.
     - name: Preserve the installed values
       ansible.builtin.set_fact:
         present_values: "{{ present }}"
-        image_registry: "{{ image_registry | default((present.global | default({})).imageRegistry | default(''), true) }}"
-        kafka_bootstrap_servers: "{{ kafka_bootstrap_servers | default(kafka.bootstrapServers | default(''), true) }}"
-        kafka_security_protocol: "{{ kafka.securityProtocol | default(kafka_security_protocol) }}"
-        kafka_sasl_mechanism: "{{ kafka.saslMechanism | default(kafka_sasl_mechanism) }}"
-        kafka_ca_secret: "{{ kafka_ca_secret | default(kafka.caSecret | default(''), true) }}"
       vars:
-        present: "{{ installed.status['values'] | default({}, true) }}"
-        kafka: "{{ present.kafka | default({}) }}"
-      when: installed.status is defined
+        present: "{{ installed.stdout | from_json or {} }}"
+      when: installed.rc | default(1) == 0
 
     - name: Check the Kafka settings
       ansible.builtin.include_tasks: tasks/kafka.yml

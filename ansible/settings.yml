@@ -21,6 +21,10 @@ linstor_pool: {}
 linstor_allowed_cidrs: []
 # HOST:PORT at which the sites reach the LINSTOR controller. If empty, the address of its load balancer.
 linstor_endpoint: ""
+# Set to false to let pods connect to LINSTOR's ports 3366 and 3370, which have no login.
+linstor_block_ports: true
+# On OpenShift: the Driver Toolkit image for each cluster that runs DRBD, by cluster name. See docs/openshift.md.
+linstor_driver_toolkit: {}
 
 # The deployment to create and the namespaces it protects. If the list is empty, it covers all namespaces at both sites.
 deployment: prod
@@ -39,7 +43,10 @@ allowed_cidrs: []
 # Set to true to issue new control plane tokens at both sites.
 renew_credentials: false
 
-# Kafka, which runs outside both sites.
+# HOST:PORT at which the sites reach the included Kafka broker. If empty, the address that was set before, or else
+# the broker's load balancer or node port.
+kafka_address: ""
+# Your own Kafka, outside both sites. If empty, an installation keeps its Kafka, and a new one gets the included broker.
 kafka_bootstrap_servers: ""
 # SASL_SSL with users and passwords, SSL with client certificates.
 kafka_security_protocol: SASL_SSL
@@ -48,13 +55,22 @@ kafka_sasl_mechanism: SCRAM-SHA-512
 # Secret on the quorum cluster with the brokers' CA certificate (key ca.crt). It is copied to both sites.
 kafka_ca_secret: ""
 
+# The registry that you gave to bin/images.
 image_registry: ""
+# Name of an image pull Secret that exists in the platform's namespace on every cluster.
+image_pull_secret: ""
+# Set to false to leave out Site Manager, the web console.
+install_console: true
+# Host name for an Ingress of the console, and the Secret with its certificate. If empty, use kubectl port-forward.
+console_host: ""
+console_tls_secret: ""
 platform_namespace: site-recovery
 helm_binary: helm
 # Additional chart values.
 site_recovery_values: {}
 drbd_agent_values: {}
 drbd_operator_values: {}
+site_manager_values: {}
 # Seconds to wait for each component after its installation.
 wait_seconds: 300
 

@@ -1,7 +1,7 @@
 ---
 # Installs Site Recovery on a quorum cluster and two sites, and creates a deployment for them:
 #   ansible-playbook site-recovery-infra.yml -e deployment_model=linstor -e primary_cluster=cluster1 \
-#     -e dr_cluster=cluster2 -e quorum_cluster=cluster3 -e kafka_bootstrap_servers=HOST:PORT
+#     -e dr_cluster=cluster2 -e quorum_cluster=cluster3 -e image_registry=registry.example.com
 # See settings.yml for all settings. Use --check --diff to preview changes. The playbook is idempotent.
 - name: Install Site Recovery
   hosts: localhost
@@ -42,6 +42,7 @@
         cluster_role: "{{ site.role }}"
       loop: "{{ clusters | rejectattr('name', 'equalto', '') | list }}"
       loop_control: {loop_var: site, label: "{{ site.name }}"}
+      when: has_kubectl
 
     - name: Plan the installation of LINSTOR
       ansible.builtin.include_tasks: tasks/linstor-plan.yml
@@ -59,6 +60,10 @@
 
     - name: Install the control plane
       ansible.builtin.include_tasks: tasks/quorum.yml
+
+    - name: Install the console
+      ansible.builtin.include_tasks: tasks/console.yml
+      when: install_console | bool
 
     - name: Install the workload cluster components
       ansible.builtin.include_tasks: tasks/site.yml
@@ -85,3 +90,14 @@
       ansible.builtin.include_tasks: tasks/agents.yml
       loop: "{{ clusters[1:] }}"
       loop_control: {loop_var: site, label: "{{ site.name }}"}
+
+    - name: Configure pgctl
+      ansible.builtin.include_tasks: tasks/pgctl.yml
+
+    # The users of another Kafka may have to be created by hand, which this playbook cannot wait for.
+    - name: Wait until the deployment is active
+      ansible.builtin.include_tasks: tasks/active.yml
+      when: not kafka.bootstrapServers and not ansible_check_mode
+
+    - name: Show the next steps
+      ansible.builtin.include_tasks: tasks/next-steps.yml

@@ -4,10 +4,10 @@
   kubernetes.core.k8s_info:
     kubeconfig: "{{ kubeconfigs.quorum }}"
     kind: Secret
-    name: "{{ kafka_ca_secret }}"
+    name: "{{ kafka.caSecret }}"
     namespace: "{{ platform_namespace }}"
   register: authority
-  when: kafka_ca_secret | length > 0
+  when: kafka.caSecret | length > 0
 
 - name: "Store the brokers' CA certificate: {{ site.name }}"
   kubernetes.core.k8s:
@@ -16,7 +16,7 @@
       apiVersion: v1
       kind: Secret
       metadata:
-        name: "{{ kafka_ca_secret }}"
+        name: "{{ kafka.caSecret }}"
         namespace: "{{ namespaces[site.role] }}"
       data:
         ca.crt: "{{ authority.resources[0].data['ca.crt'] }}"
@@ -52,6 +52,15 @@
       kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }} logs deployment/tenant-manager
   when: credential.resources | length == 0 and not ansible_check_mode
 
+- name: "Read the included broker's address: {{ site.name }}"
+  kubernetes.core.k8s_info:
+    kubeconfig: "{{ kubeconfigs.quorum }}"
+    kind: Secret
+    name: broker-connection
+    namespace: "{{ platform_namespace }}"
+  register: broker
+  when: not kafka.bootstrapServers
+
 - name: "Store the agents' credential: {{ site.name }}"
   no_log: true
   kubernetes.core.k8s:
@@ -62,7 +71,11 @@
       metadata:
         name: drbd-agent-kafka
         namespace: "{{ namespaces[site.role] }}"
-      data: "{{ credential.resources[0].data }}"
+      data: "{{ login | combine({'bootstrap.servers': addresses.external} if is_internal else {}) }}"
+  vars:
+    login: "{{ credential.resources[0].data }}"
+    addresses: "{{ broker.resources[0].data | default({}) }}"
+    is_internal: "{{ 'internal' in addresses and addresses.internal == login['bootstrap.servers'] }}"
   register: stored
   failed_when: stored is failed and not (ansible_check_mode and stored.msg is search('not found'))
   when: credential.resources | length > 0

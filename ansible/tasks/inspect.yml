@@ -1,5 +1,5 @@
 ---
-# Checks one cluster without changing it. In: cluster, cluster_role. Out: findings, kubeconfigs.
+# Checks one cluster without changing it. In: cluster, cluster_role. Out: findings, kubeconfigs, reachable, storage.
 - name: "Locate the kubeconfig: {{ cluster }}"
   ansible.builtin.set_fact:
     kubeconfigs: "{{ kubeconfigs | default({}) | combine({cluster_role: path}) }}"
@@ -19,7 +19,7 @@
   ansible.builtin.set_fact:
     findings: "{{ findings + [cluster ~ ' is unreachable with kubeconfig ' ~ kubeconfigs[cluster_role] ~ ': ' ~ reason] }}"
   vars:
-    reason: "{{ (version.stderr | default('kubectl is missing', true)).splitlines() | last | default('') }}"
+    reason: "{{ version.stderr_lines | last | default('') }}"
   when: version.rc | default(1) != 0
 
 - name: "Check the prerequisites: {{ cluster }}"
@@ -88,6 +88,14 @@
       changed_when: false
       check_mode: false
 
+    - name: "Record that the cluster is reachable: {{ cluster }}"
+      ansible.builtin.set_fact:
+        reachable: "{{ reachable | default([]) + [cluster_role] }}"
+
+    - name: "Check OpenShift's monitoring: {{ cluster }}"
+      ansible.builtin.include_tasks: openshift-monitoring.yml
+      when: cluster_role == 'quorum' and '/clusterversions.config.openshift.io' in kinds.stdout
+
     - name: "Find existing LINSTOR storage: {{ cluster }}"
       ansible.builtin.include_tasks: linstor-survey.yml
       when: install_storage | bool and deployment_model == 'linstor'
@@ -111,6 +119,11 @@
           register: classes
           changed_when: false
           check_mode: false
+
+        - name: "Record the LINSTOR storage classes: {{ cluster }}"
+          ansible.builtin.set_fact:
+            storage: "{{ classes.stdout_lines | select('search', ' linstor.csi.linbit.com$') | map('split') | map('first') | list }}"
+          when: cluster_role == 'primary'
 
         - name: "Report missing storage classes: {{ cluster }}"
           ansible.builtin.set_fact:

@@ -1,6 +1,6 @@
 ---
 # Creates the missing objects of manifests in deploy/linstor, in their order. It never changes an object that exists.
-# In: target, files, edits (by object name), kubeconfigs.
+# In: target, files, edits (by object name), kubeconfigs, and optionally words (a text and its replacement).
 - name: "Create the missing LINSTOR objects: {{ target.name }}"
   ansible.builtin.command:
     argv: [kubectl, "--kubeconfig={{ kubeconfigs[target.role] }}", create, --filename=-]
@@ -8,7 +8,8 @@
   vars:
     mark: {metadata: {annotations: {siterecovery.trilio.io/linstor-layout: "{{ linstor_layout }}"}}}
     paths: "{{ [playbook_dir ~ '/../deploy/linstor/'] | product(files) | map('join') | list }}"
-  loop: "{{ query('ansible.builtin.file', *paths) | join('\n---\n') | from_yaml_all | list }}"
+    replacement: "{{ words | default({'': ''}) | dict2items | first }}"
+  loop: "{{ query('ansible.builtin.file', *paths) | join('\n---\n') | replace(replacement.key, replacement.value) | from_yaml_all | list }}"
   loop_control: {label: "{{ item.kind }} {{ item.metadata.name }}"}
   register: created
   # Piraeus validates these objects in a webhook, which starts some time after its installation.

@@ -32,6 +32,35 @@
     outdated: "{{ schemas.results | selectattr('stdout', 'equalto', '') | map(attribute='item.name') | list }}"
   when: outdated | length > 0
 
+- name: Provide kernel headers on OpenShift
+  ansible.builtin.include_tasks: linstor-create.yml
+  loop: "{{ surveys | selectattr('is_openshift') | selectattr('name', 'in', linstor_driver_toolkit) | list }}"
+  loop_control: {loop_var: target, label: "{{ target.name }}"}
+  vars:
+    files: [openshift.yaml]
+    edits: {}
+    words: {"image: driver-toolkit": "image: {{ linstor_driver_toolkit[target.name] }}"}
+
+# Only for a new LINSTOR: workloads may have come to depend on the ports of an existing one.
+- name: Keep pods away from LINSTOR's ports
+  ansible.builtin.include_tasks: linstor-create.yml
+  loop: "{{ surveys | selectattr('policy_file') | rejectattr('layouts') | list if linstor_block_ports | bool else [] }}"
+  loop_control: {loop_var: target, label: "{{ target.name }}"}
+  vars:
+    files: ["{{ target.policy_file }}"]
+    edits: {}
+    words: {"site-recovery, kube-system": "{{ platform_namespace }}, kube-system"}
+
+- name: Warn where LINSTOR's ports stay open
+  ansible.builtin.set_fact:
+    notices: "{{ notices | default([]) + [say] }}"
+  vars:
+    unguarded: "{{ surveys | rejectattr('policy_file') | map(attribute='name') | list }}"
+    say: >-
+      WARNING: Pods on {{ unguarded | join(', ') }} can delete volumes through LINSTOR's ports 3366 and 3370, because the network
+      plugin has no cluster-wide policies that this playbook knows. Block the ports or set up TLS; see docs/linstor.md
+  when: linstor_block_ports | bool and unguarded | length > 0
+
 - name: Create the LINSTOR controller
   ansible.builtin.include_tasks: linstor-create.yml
   vars:

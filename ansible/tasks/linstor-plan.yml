@@ -24,7 +24,13 @@
     pool_keys: "{{ linstor_pool.keys() | list if linstor_pool is mapping else [] }}"
     cidr: '^(\d{1,3}(\.\d{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]*)/\d{1,3}$'
     cidrs: "{{ linstor_allowed_cidrs if linstor_allowed_cidrs | type_debug == 'list' else [] }}"
+    toolkits: "{{ linstor_driver_toolkit if linstor_driver_toolkit is mapping else {} }}"
+    without_headers: "{{ satellites | selectattr('is_openshift') | rejectattr('layouts') | map(attribute='name') | reject('in', toolkits) | list }}"
     checks:
+      - wrong: "{{ without_headers | length > 0 }}"
+        say: >-
+          OpenShift on {{ without_headers | join(', ') }} has no kernel headers to build DRBD. Set
+          linstor_driver_toolkit to a map from each name to the output of: oc adm release info --image-for=driver-toolkit
       - wrong: "{{ twice | length > 0 }}"
         say: >-
           More than one cluster has nodes named {{ twice }}. LINSTOR identifies a node by its name, so the clusters would

@@ -33,5 +33,9 @@
       other_classes: "{{ all_classes | difference(our_classes) | map(attribute='metadata.name') | list }}"
       has_class: "{{ our_classes | length > 0 }}"
       has_piraeus: "{{ '/linstorclusters.piraeus.io' in kinds.stdout }}"
+      is_openshift: "{{ '/clusterversions.config.openshift.io' in kinds.stdout }}"
+      policy_file: >-
+        {{ 'block-ports.yaml' if '/adminnetworkpolicies.policy.networking.k8s.io' in kinds.stdout
+        else 'block-ports-cilium.yaml' if '/ciliumclusterwidenetworkpolicies.cilium.io' in kinds.stdout else '' }}
       layouts: "{{ layouts }}"
       foreign: "{{ layouts | length == 0 and (found | length > 0 or our_classes | length > 0 or 'linstor.csi.linbit.com' in drivers) }}"

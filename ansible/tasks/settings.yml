@@ -1,5 +1,5 @@
 ---
-# Validates the settings and locates helm.
+# Validates the settings, and checks the tools of this machine.
 - name: Check for helm
   ansible.builtin.command:
     argv: ["{{ helm_binary }}", version, --short]
@@ -8,9 +8,27 @@
   failed_when: false
   check_mode: false
 
+- name: Check for the Python libraries of kubernetes.core
+  ansible.builtin.command:
+    argv:
+      - "{{ ansible_playbook_python }}"
+      - -c
+      - from importlib.util import find_spec; print(*(name for name in ('kubernetes', 'jsonpatch') if not find_spec(name)))
+  register: libraries
+  changed_when: false
+  check_mode: false
+
+- name: Check for kubectl and the collection kubernetes.core
+  ansible.builtin.set_fact:
+    has_kubectl: "{{ lookup('ansible.builtin.pipe', 'command -v kubectl || true') | length > 0 }}"
+    has_collection: "{{ query('ansible.builtin.config', 'api_key', plugin_type='lookup', plugin_name='kubernetes.core.k8s', errors='ignore') | length > 0 }}"
+
 - name: Report invalid settings
   ansible.builtin.set_fact:
     findings: "{{ checks | selectattr('wrong') | map(attribute='say') | list }}"
+    image_values: >-
+      {{ {'global': {'imageRegistry': image_registry} if image_registry else {}}
+      | combine({'imagePullSecrets': [{'name': image_pull_secret}]} if image_pull_secret else {}) }}
     # The helm module requires a path, but helm_binary may be a command name.
     helm_path: "{{ helm_binary if '/' in helm_binary else lookup('ansible.builtin.pipe', 'command -v ' ~ (helm_binary | quote) ~ ' || true') }}"
   vars:
@@ -18,6 +36,16 @@
     checks:
       - wrong: "{{ helm.rc | default(1) != 0 }}"
         say: "helm is missing: install Helm 3 or later, or set its path with -e helm_binary=PATH"
+      - wrong: "{{ not has_kubectl }}"
+        say: "kubectl is missing: install kubectl 1.28 or later, and put it on the PATH"
+      - wrong: "{{ not has_collection }}"
+        say: "The Ansible collection kubernetes.core is missing: run ansible-galaxy collection install kubernetes.core"
+      - wrong: "{{ libraries.stdout | length > 0 }}"
+        say: "Python libraries are missing: run {{ ansible_playbook_python }} -m pip install {{ libraries.stdout }}"
+      - wrong: "{{ image_registry is not match('^$|^[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]+)?(/[a-z0-9._-]+)*/?$') }}"
+        say: "image_registry={{ image_registry }} is not valid: use HOST[:PORT][/PATH] without https://, as for bin/images"
+      - wrong: "{{ console_host | length > 0 and not console_tls_secret }}"
+        say: "console_tls_secret is missing: users send their tokens to {{ console_host }}, so name a Secret with its certificate"
       - wrong: "{{ deployment_model not in ['linstor', 'drbd-operator'] }}"
         say: "deployment_model={{ deployment_model }} is not valid: use linstor or drbd-operator"
       - wrong: "{{ drbd_actions not in ['', 'Agent', 'Manual'] }}"
@@ -46,7 +74,7 @@
   vars:
     say: " is not a known setting: see ansible/settings.yml"
     known: "{{ (lookup('ansible.builtin.file', playbook_dir ~ '/settings.yml') | from_yaml).keys() | list }}"
-    ours: "{{ known + ['target_cluster', 'target_role', 'helm_path'] }}"
+    ours: "{{ known + ['target_cluster', 'target_role', 'helm_path', 'image_values'] }}"
     first: "{{ known | map('regex_replace', '_.*', '') | unique | join('|') }}"
     last: "{{ known | select('search', '_') | map('regex_replace', '.*_', '') | unique | join('|') }}"
     alike: "{{ query('ansible.builtin.varnames', '^(' ~ first ~ ')_|_(' ~ last ~ ')$') }}"

@@ -7,14 +7,13 @@
     release: drbd-agent
     release_namespace: "{{ namespaces[cluster_role] }}"
     chart: "{{ playbook_dir }}/../helm/drbd-agent"
-    release_values: "{{ kept | combine(values, drbd_agent_values, recursive=true) }}"
+    release_values: "{{ kept | combine(image_values, values, drbd_agent_values, recursive=true) }}"
     kept: "{{ present_values | default({}) }}"
     # adopt.yml sets "present" before the values are used.
     acts_now: "{{ present.status is not defined or (present.status['values'] | default({}, true)).drbdActions | default(false) }}"
     values:
       drbdActions: "{{ (drbd_actions == 'Agent') if drbd_actions else (acts_now | bool) }}"
       clusterName: "{{ cluster }}"
-      global: {imageRegistry: "{{ image_registry }}"}
-      kafka: {caSecret: "{{ kafka_ca_secret }}"}
+      kafka: {caSecret: "{{ kafka.caSecret if kafka is defined else kafka_ca_secret or (kept.kafka | default({})).caSecret | default('') }}"}
       # Only one release can own a CRD. On a cluster with both charts, that is site-recovery.
       crds: {install: "{{ (kept.crds | default({})).install | default(not (two_clusters and cluster_role == 'dr')) }}"}

@@ -6,7 +6,7 @@ metadata:
   name: host-network
 spec:
   # The controller and the other clusters' nodes cannot reach this cluster's pod network.
-  # Port 3366 has no login, and pods and VM guests can reach it. Block it for them, or set spec.internalTLS.
+  # Port 3366 has no login, and pods and VM guests can reach it. Apply block-ports.yaml, or set spec.internalTLS.
   podTemplate:
     spec:
       hostNetwork: true
