@@ -43,8 +43,8 @@ import org.apache.kafka.server.fault.LoggingFaultHandler;
  * A real Kafka broker and controller in this process, on loopback, with SCRAM users and ACLs. Its
  * data survives a restart on the same folder.
  *
- * <p>It consists of Kafka's own server classes, which are not a public API. No other class in the
- * project uses them.
+ * <p>It consists of Kafka's own server classes, which are not a public API. Only the broker module
+ * also uses them.
  */
 public final class EmbeddedKafka implements AutoCloseable {
 

@@ -12,10 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * Running VMs on the API servers of two sites, and Kafka, before any part of Site Recovery is
- * installed.
- */
+/** Running VMs on the API servers of two sites, before any part of Site Recovery is installed. */
 public final class BareWorld implements AutoCloseable {
 
   /** The VMs from the first example in the product documentation. */
@@ -29,8 +26,7 @@ public final class BareWorld implements AutoCloseable {
   private final CleanupStack cleanup = new CleanupStack();
   private final Path folder;
   private final Map<Role, String> administrators;
-  private final EmbeddedKafka kafka;
-  private final Messaging messaging;
+
   private final DrbdWorld drbd;
 
   private BareWorld(Path folder, Map<Role, String> administrators, Delays guests) {
@@ -39,8 +35,7 @@ public final class BareWorld implements AutoCloseable {
     Vertx vertx = Vertx.vertx();
     cleanup.hold(
         () -> vertx.close().toCompletionStage().toCompletableFuture().get(5, TimeUnit.SECONDS));
-    kafka = cleanup.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
-    messaging = new Messaging(kafka).prepareReplacement(kafka);
+
     drbd = cleanup.hold(DrbdWorld.start());
     startMachines(vertx, guests);
   }
@@ -82,14 +77,17 @@ public final class BareWorld implements AutoCloseable {
     return Objects.requireNonNull(administrators.get(role));
   }
 
-  /** The bootstrap address, as host:port. */
-  public String kafka() {
-    return kafka.bootstrap();
-  }
+  /**
+   * A Kafka that a user brings.
+   *
+   * @param users the two that an administrator creates, with their passwords
+   */
+  public record OwnKafka(String bootstrap, Map<String, String> users) {}
 
-  /** The two Kafka users that an administrator creates, with their passwords. */
-  public Map<String, String> kafkaUsers() {
-    return messaging.passwords();
+  public OwnKafka startKafka() {
+    EmbeddedKafka kafka = cleanup.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
+    return new OwnKafka(
+        kafka.bootstrap(), new Messaging(kafka).prepareReplacement(kafka).passwords());
   }
 
   public DrbdWorld drbd() {

@@ -40,7 +40,8 @@ record Demonstration(
     Outcome outcome =
         new FailoverWatch(plan.move(), sightings, progress)
             .follow(world.processes().deadline(FAILOVER_END.plus(options.longestDelay())));
-    new Summary(plan, page, options, state, progress).print(outcome);
+    new Summary(plan, page, world.processes().onboardingApi(), options, state, progress)
+        .print(outcome);
     return outcome.completed();
   }
 

@@ -80,6 +80,8 @@ final class ProductProcesses {
                 progress));
     tenantManager = process;
     PlatformAdmin.createAccount(quorum, PlatformAdmin.ADMINISTRATOR);
+    // The chart has this account, for pgctl.
+    PlatformAdmin.createAccount(quorum, "siterecovery-admin", PlatformAdmin.ADMINISTRATOR);
     String url = "http://127.0.0.1:" + port;
     String token = PlatformAdmin.token(quorum, PlatformAdmin.ADMINISTRATOR);
     state.write("platform-admin.token", token);

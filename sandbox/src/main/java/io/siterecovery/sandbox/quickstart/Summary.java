@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 record Summary(
     Plan plan,
     WebPage page,
+    String onboardingApi,
     QuickstartOptions options,
     StateFolder state,
     ProgressPrinter progress) {
@@ -30,10 +31,9 @@ record Summary(
     progress.line(
         "  kubeconfigs  %s (primary), cluster2 (dr), cluster3 (quorum)",
         state.shown("cluster1.kubeconfig"));
-    page.describe(progress);
+
     progress.line("  logs         %s, sandbox.log", state.shown("control-plane.log"));
     progress.line("  memory       %d MiB across all processes", memoryMebibytes());
-    commands();
     progress.line("");
     if (outcome.completed()) {
       Duration ours = outcome.total().minus(options.longestDelay());
@@ -45,46 +45,59 @@ record Summary(
           "failover failed after %.2f s: %s",
           ProgressPrinter.seconds(outcome.total()), outcome.message());
     }
+    nextSteps();
   }
 
-  private void commands() {
+  private void nextSteps() {
+    configurePgctl();
+    // For docs/run-a-plan.md.
+    example("shop-groups.yaml");
+    example("shop-plan.yaml");
     Group group = plan.move().group();
-    Path primary = state.shown("cluster1.kubeconfig");
-    Path dr = state.shown("cluster2.kubeconfig");
-    Path quorum = state.shown("cluster3.kubeconfig");
+    Path bin =
+        StateFolder.shown(Path.of(System.getProperty("site-recovery.home", "")).resolve("bin"));
     progress.line("");
-    progress.line("  Try:");
-    suggest(dr, "get vmi -n " + group.namespace());
-    suggest(primary, "get %s -A -o wide".formatted(group.resource()));
-    suggest(quorum, "describe failover -n %s".formatted(group.deployment().namespace()));
-    suggest(quorum, "get groupownerships -A");
-    suggest(primary, "apply -f " + backManifest());
-    progress.line("");
-    progress.line("  Create a recovery plan for a three-tier service (see docs/run-a-plan.md):");
-    suggest(primary, "apply -f " + example("shop-groups.yaml"));
-    suggest(quorum, "apply -f " + example("shop-plan.yaml"));
+    page.describe(progress);
+    progress.line("  pgctl        in another terminal, run: . %s", state.shown("env"));
+    progress.line("                 pgctl status");
+    progress.line("                 pgctl failback %s -n %s", group.name(), group.namespace());
+    progress.line("                 pgctl list unprotected");
+    progress.line("  tutorial     %s", bin.resolveSibling("docs/tutorial.md"));
+    state.write(
+        "env",
+        "export PATH=%s:$PATH PGCTL_HOME=%s KUBECONFIG=%s\n"
+            .formatted(
+                quoted(bin),
+                quoted(state.resolve("pgctl")),
+                quoted(state.resolve("cluster3.kubeconfig"))));
   }
 
-  private void suggest(Path kubeconfig, String command) {
-    progress.line("  kubectl --kubeconfig %s %s", kubeconfig, command);
+  /** The configuration is in the state folder, so the user's own is left alone. */
+  private void configurePgctl() {
+    StringBuilder config = new StringBuilder("ONBOARDING_SERVER=" + onboardingApi + "\n");
+    for (Role role : Role.values()) {
+      config.append("%s_CLUSTER=%s\n".formatted(role.name(), role.cluster()));
+      String name = role.cluster() + ".kubeconfig";
+      try {
+        state.write("pgctl/" + name, Files.readString(state.resolve(name)));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    state.write("pgctl/config", config.toString());
   }
 
-  private Path backManifest() {
-    Plan.Move move = plan.move();
-    Plan.Move back =
-        new Plan.Move(move.kind(), move.group().name() + "-failback", move.group(), "primary");
-    state.write("manifests/failback.yaml", back.manifest());
-    return state.shown("manifests/failback.yaml");
+  private static String quoted(Path path) {
+    return "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
   }
 
-  private Path example(String name) {
+  private void example(String name) {
     try (InputStream manifest =
         Objects.requireNonNull(Summary.class.getResourceAsStream("/example/" + name))) {
       state.write("manifests/" + name, new String(manifest.readAllBytes(), StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return state.shown("manifests/" + name);
   }
 
   /** Resident memory of this process and its child processes. */
