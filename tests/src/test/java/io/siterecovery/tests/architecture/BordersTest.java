@@ -46,6 +46,7 @@ class BordersTest {
           "watchers",
           "agent",
           "operator",
+          "broker",
           "failover",
           "tenants",
           "sitemanager",

@@ -43,9 +43,12 @@ final class DeleteCalls {
   private static final Set<String> HARMLESS_LIBRARIES =
       Set.of("java.nio.file.Files", "io.vertx.ext.web.Router");
 
-  /** Here DELETE is in an admission rule, a route that Site Manager offers, or a LINSTOR flag. */
+  /**
+   * Here DELETE is in an admission rule, an ACL, a route that Site Manager offers, or a LINSTOR
+   * flag.
+   */
   private static final String NOT_A_REQUEST =
-      "FencePolicy\\..*|DeploymentRoute\\..*|LinstorApi\\.replica";
+      "FencePolicy\\..*|PlatformUser\\..*|DeploymentRoute\\..*|LinstorApi\\.replica";
 
   /** The DRBD Operator's core returns this step, and its Controller deletes what the step names. */
   private static final String OPERATOR_STEP = "ClusterStep$Delete.<init>";

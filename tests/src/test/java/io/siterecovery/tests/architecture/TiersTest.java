@@ -36,7 +36,7 @@ class TiersTest {
     "a returning site, failover.ReturningSiteE2E, a_site_that_returns_without_agents",
     "a paused instance, failover.PausedInstanceE2E, while_it_stops_the_source",
     "the upgrade from the last release, failover.ReleasedWorldE2E, is_taken_over_as_it_is",
-    "the documented installation, install.InstallationIT, from_the_images|after_the_end_a_backup"
+    "the documented installation, install.InstallationIT, from_the_images|with_helm|after_the_end_a_backup"
   })
   void every_build_tests(String risk, String className, String methodPrefixes) throws Exception {
     Class<?> type =

@@ -42,6 +42,16 @@ public final class RealCluster implements TestCluster {
           + "clusterrole-aggregation,resourcequota,persistentvolume-binder,"
           + "pvc-protection,pv-protection";
 
+  /** The API server reaches pods through a proxy, as on managed clusters. */
+  private static final String EGRESS =
+      """
+      apiVersion: apiserver.k8s.io/v1beta1
+      kind: EgressSelectorConfiguration
+      egressSelections:
+        - name: cluster
+          connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: "%s"}}}
+      """;
+
   private final Path programs;
   private final String name;
   private final Path dir;
@@ -64,6 +74,7 @@ public final class RealCluster implements TestCluster {
     Files.writeString(dir.resolve("server.crt"), server.certificatePem());
     Files.writeString(dir.resolve("server.key"), server.keyPem());
     Files.writeString(dir.resolve("audit.yaml"), AuditLog.POLICY);
+    Files.writeString(dir.resolve("egress.yaml"), EGRESS.formatted(podNetwork()));
     Files.writeString(dir.resolve("controllers.kubeconfig"), administrator("controllers"));
   }
 
@@ -98,6 +109,11 @@ public final class RealCluster implements TestCluster {
   @Override
   public int port() {
     return port;
+  }
+
+  /** The socket at which the API server asks for connections to pods, with HTTP's CONNECT. */
+  public Path podNetwork() {
+    return dir.toAbsolutePath().resolve("pods.sock");
   }
 
   @Override
@@ -157,6 +173,7 @@ public final class RealCluster implements TestCluster {
             "--service-account-signing-key-file=server.key",
             "--authorization-mode=Node,RBAC",
             "--allow-privileged",
+            "--egress-selector-config-file=egress.yaml",
             // OpenShift has this plugin; it asks for rights to the owners of objects.
             "--enable-admission-plugins=OwnerReferencesPermissionEnforcement",
             // Only the controller of nodes would remove this plugin's taint.

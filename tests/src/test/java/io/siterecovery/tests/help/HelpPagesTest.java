@@ -29,8 +29,8 @@ class HelpPagesTest {
   private static final String WRITE =
       "mvn -pl tests -am test -Dtest=HelpPagesTest -Dhelp.write=true";
 
-  /** This page has a test in its own module. */
-  private static final String SIMULATE = "simulate";
+  /** The first page has a test in its own module. The second is that of a shell script. */
+  private static final List<String> NOT_GENERATED = List.of("simulate", "images");
 
   /** The main class in the last line of a script. */
   private static final Pattern MAIN = Pattern.compile("(io\\.siterecovery\\.[\\w.]+) \"\\$@\"");
@@ -46,7 +46,9 @@ class HelpPagesTest {
       assertThat(main.find()).as("%s runs a class of ours", script).isTrue();
       ask(main.group(1), List.of(), script.getFileName().toString(), reported);
     }
-    reported.put(SIMULATE + ".txt", page(SIMULATE));
+    for (String name : NOT_GENERATED) {
+      reported.put(name + ".txt", page(name));
+    }
     if (Boolean.getBoolean("help.write")) {
       write(reported);
     }
@@ -157,7 +159,9 @@ class HelpPagesTest {
   }
 
   private static List<Path> programs() throws IOException {
-    return scripts().stream().filter(script -> !script.endsWith(SIMULATE)).toList();
+    return scripts().stream()
+        .filter(script -> !NOT_GENERATED.contains(script.getFileName().toString()))
+        .toList();
   }
 
   private static String page(String name) throws IOException {

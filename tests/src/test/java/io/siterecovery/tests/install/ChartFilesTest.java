@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.siterecovery.model.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,20 @@ class ChartFilesTest {
     assertThat(written).as(HOW).isEqualTo(table);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"site-recovery", "drbd-agent", "drbd-operator", "site-manager"})
+  void the_chart_has_the_version_of_the_build(String chart) throws Exception {
+    Path file = ROOT.resolve("helm").resolve(chart).resolve("Chart.yaml");
+    String text = Files.readString(file);
+    String expected = text.replaceAll("(?m)^(version|appVersion): .*", "$1: " + Release.VERSION);
+    if (WRITE) {
+      Files.writeString(file, expected);
+      return;
+    }
+    assertThat(Release.VERSION).matches("\\d+\\.\\d+\\.\\d+");
+    assertThat(text).as(HOW).isEqualTo(expected);
+  }
+
   /** A busy node divides its CPU by cgroup weight, and KubeVirt requests 100m for each vCPU. */
   @ParameterizedTest
   @CsvSource({
@@ -47,6 +62,7 @@ class ChartFilesTest {
     "site-manager,  /cpu,               1",
     "site-recovery, /tenantManager/cpu, 1",
     "site-recovery, /controlPlane/cpu,  2",
+    "site-recovery, /broker/cpu,        2",
     "site-recovery, /strimzi/cpu,       2"
   })
   void a_pod_weighs_at_least_as_much_as_a_small_vm(String chart, String value, int vcpus)

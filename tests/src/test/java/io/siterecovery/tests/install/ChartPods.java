@@ -9,16 +9,15 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Probe;
-import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretKeySelector;
-import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.DaemonSetStatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatusBuilder;
-import io.fabric8.kubernetes.api.model.authentication.TokenRequestBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -32,7 +31,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
@@ -79,6 +78,8 @@ final class ChartPods implements AutoCloseable {
   private final Podman podman;
   private final Path dir;
   private final Devices devices;
+  private final PodFiles files;
+  private final ChartServices services;
 
   /** One task at a time for each object, so that none is started twice. */
   private final Map<String, ExecutorService> workers = new HashMap<>();
@@ -91,13 +92,10 @@ final class ChartPods implements AutoCloseable {
     this.dir = dir;
     this.devices = devices;
     client = client(server);
+    files = new PodFiles(client, dir);
+    services = new ChartServices(server, client, () -> NETWORK + ADDRESSES.getAndIncrement());
     var _ = client.apps().deployments().inAnyNamespace().inform(on(this::roll));
-    var _ =
-        client
-            .apps()
-            .daemonSets()
-            .inAnyNamespace()
-            .inform(on(set -> eachNode(set, set.getSpec().getTemplate())));
+    var _ = client.apps().daemonSets().inAnyNamespace().inform(on(this::eachNode));
   }
 
   private interface Look<T> {
@@ -108,7 +106,7 @@ final class ChartPods implements AutoCloseable {
     return new ResourceEventHandler<>() {
       @Override
       public void onAdd(T object) {
-        later(object, () -> look.at(object));
+        var _ = later(object, () -> look.at(object));
       }
 
       @Override
@@ -120,7 +118,7 @@ final class ChartPods implements AutoCloseable {
 
       @Override
       public void onDelete(T object, boolean unknown) {
-        later(object, () -> stop(key(object), 0));
+        var _ = later(object, () -> stop(key(object), 0));
       }
     };
   }
@@ -129,19 +127,20 @@ final class ChartPods implements AutoCloseable {
     void run() throws Exception;
   }
 
-  private synchronized void later(HasMetadata object, Task task) {
-    workers
-        .computeIfAbsent(
+  private synchronized CompletableFuture<Void> later(HasMetadata object, Task task) {
+    ExecutorService worker =
+        workers.computeIfAbsent(
             key(object),
-            _ -> Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory()))
-        .execute(
-            () -> {
-              try {
-                task.run();
-              } catch (Exception | AssertionError e) {
-                System.err.println("pods of " + key(object) + ": " + e);
-              }
-            });
+            _ -> Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory()));
+    return CompletableFuture.runAsync(
+        () -> {
+          try {
+            task.run();
+          } catch (Exception | AssertionError e) {
+            System.err.println("pods of " + key(object) + ": " + e);
+          }
+        },
+        worker);
   }
 
   /** New pods are ready before old ones stop. */
@@ -157,9 +156,32 @@ final class ChartPods implements AutoCloseable {
       Running next = start(key(deployment), template, "");
       all.add(next);
       awaitReady(next);
+      services.add(next.pod);
     }
     stop(key(deployment), replicas);
     reportReady(client, deployment);
+  }
+
+  /** Kills the pod of a Deployment. Its replacement starts with {@link #resume}. */
+  void kill(String namespace, String name) {
+    Deployment deployment =
+        client.apps().deployments().inNamespace(namespace).withName(name).require();
+    later(deployment, () -> stop(key(deployment), 0)).join();
+  }
+
+  void resume(String namespace, String name) {
+    Deployment deployment =
+        client.apps().deployments().inNamespace(namespace).withName(name).require();
+    later(deployment, () -> roll(deployment)).join();
+  }
+
+  /** The address at which a pod reaches a Service. */
+  String addressOf(String namespace, String service) {
+    return services.hosts(namespace).stream()
+        .filter(host -> host.startsWith(service + ":"))
+        .findFirst()
+        .orElseThrow()
+        .substring(service.length() + 1);
   }
 
   /** As the controller of Deployments does it when all pods are ready. */
@@ -191,17 +213,35 @@ final class ChartPods implements AutoCloseable {
         .build();
   }
 
-  private void eachNode(HasMetadata set, PodTemplateSpec template) throws Exception {
+  private void eachNode(DaemonSet set) throws Exception {
     stop(key(set), 0);
     for (Node node : client.nodes().list().getItems()) {
-      running(key(set)).add(start(key(set), template, node.getMetadata().getName()));
+      running(key(set))
+          .add(start(key(set), set.getSpec().getTemplate(), node.getMetadata().getName()));
     }
+    int count = running(key(set)).size();
+    client
+        .resource(set)
+        .editStatus(
+            now -> {
+              now.setStatus(
+                  new DaemonSetStatusBuilder()
+                      .withObservedGeneration(set.getMetadata().getGeneration())
+                      .withDesiredNumberScheduled(count)
+                      .withCurrentNumberScheduled(count)
+                      .withNumberMisscheduled(0)
+                      .withNumberReady(count)
+                      .withNumberAvailable(count)
+                      .build());
+              return now;
+            });
   }
 
   /** Stops the oldest pods until this number is left. */
   private void stop(String key, int left) {
     List<Running> all = running(key);
     List<Running> gone = new ArrayList<>(all.subList(0, all.size() - left));
+    gone.forEach(one -> services.remove(one.pod));
     gone.forEach(one -> one.process.destroy());
     for (Running one : gone) {
       awaitEnd(one.process);
@@ -236,23 +276,18 @@ final class ChartPods implements AutoCloseable {
     List<String> arguments =
         new ArrayList<>(List.of("--name=" + name, "--network=host", "--pid=host"));
     arguments.addAll(security(pod, container));
-    arguments.add("--tmpfs=/tmp");
-    arguments.add(
-        "--volume=%s:/var/run/secrets/kubernetes.io/serviceaccount:ro".formatted(account(pod)));
-    for (VolumeMount mount : container.getVolumeMounts()) {
-      for (Volume volume : pod.getSpec().getVolumes()) {
-        if (volume.getName().equals(mount.getName()) && volume.getSecret() != null) {
-          Path files = files(pod, volume.getSecret().getSecretName());
-          arguments.add("--volume=" + files + ":" + mount.getMountPath() + ":ro");
-        }
-      }
-    }
+    arguments.addAll(files.mounts(pod));
+    pull(pod, container.getImage());
+    services.hosts(namespace).forEach(host -> arguments.add("--add-host=" + host));
     for (String mount : node.isEmpty() ? List.<String>of() : devices.mounts(node)) {
       arguments.add("--volume=" + mount + ":ro");
     }
     for (EnvVar variable : container.getEnv()) {
-      arguments.add("--env=" + variable.getName() + "=" + value(variable, pod));
+      arguments.add("--env=" + variable.getName() + "=" + value(variable, pod, address));
     }
+    // These pods end before optimized code would pay off.
+    arguments.add(
+        "--env=JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
     arguments.add("--env=KUBERNETES_SERVICE_HOST=127.0.0.1");
     arguments.add("--env=KUBERNETES_SERVICE_PORT=" + server.port());
     arguments.add("--env=SITE_RECOVERY_HTTP_HOST=" + address);
@@ -261,9 +296,41 @@ final class ChartPods implements AutoCloseable {
     }
     arguments.add(container.getImage());
     arguments.addAll(container.getArgs());
-    pod.setStatus(new PodStatusBuilder().withPodIP(address).build());
+    pod =
+        report(
+            pod,
+            new PodStatusBuilder()
+                .withPhase("Running")
+                .withPodIP(ChartServices.inStatus(address))
+                .build());
     return new Running(
         pod, template.toString(), podman.start(arguments, dir.resolve(name + ".log")));
+  }
+
+  private void pull(Pod pod, String image) throws Exception {
+    String problem = podman.pull(image);
+    if (!problem.isEmpty()) {
+      report(
+          pod,
+          new PodStatusBuilder()
+              .withPhase("Pending")
+              .addNewContainerStatus()
+              .withName(pod.getSpec().getContainers().getFirst().getName())
+              .withImage(image)
+              .withImageID("")
+              .withReady(false)
+              .withRestartCount(0)
+              .withNewState()
+              .withNewWaiting(problem, "ImagePullBackOff")
+              .endState()
+              .endContainerStatus()
+              .build());
+      throw new IOException(problem);
+    }
+  }
+
+  private Pod report(Pod pod, PodStatus status) {
+    return client.resource(pod).editStatus(now -> new PodBuilder(now).withStatus(status).build());
   }
 
   private static List<String> security(Pod pod, Container container) {
@@ -284,75 +351,35 @@ final class ChartPods implements AutoCloseable {
     return arguments;
   }
 
-  /** The folder with the token of the pod. */
-  private Path account(Pod pod) throws IOException {
-    Path folder = Files.createDirectories(dir.resolve(pod.getMetadata().getName()));
-    String token =
-        client
-            .serviceAccounts()
-            .inNamespace(pod.getMetadata().getNamespace())
-            .withName(pod.getSpec().getServiceAccountName())
-            .tokenRequest(
-                new TokenRequestBuilder()
-                    .withNewSpec()
-                    .withExpirationSeconds(3600L)
-                    .withNewBoundObjectRef()
-                    .withApiVersion("v1")
-                    .withKind("Pod")
-                    .withName(pod.getMetadata().getName())
-                    .withUid(pod.getMetadata().getUid())
-                    .endBoundObjectRef()
-                    .endSpec()
-                    .build())
-            .getStatus()
-            .getToken();
-    Files.writeString(folder.resolve("token"), token);
-    Files.write(
-        folder.resolve("ca.crt"),
-        Base64.getDecoder().decode(client.getConfiguration().getCaCertData()));
-    return folder;
-  }
-
-  private String value(EnvVar variable, Pod pod) {
+  private String value(EnvVar variable, Pod pod, String address) {
     if (variable.getValueFrom() == null) {
       return Objects.requireNonNullElse(variable.getValue(), "");
     }
     SecretKeySelector key = variable.getValueFrom().getSecretKeyRef();
     if (key == null) {
-      return variable.getValueFrom().getFieldRef().getFieldPath().equals("status.hostIP")
-          ? "127.0.0.1"
-          : pod.getSpec().getNodeName();
+      return switch (variable.getValueFrom().getFieldRef().getFieldPath()) {
+        case "status.hostIP" -> "127.0.0.1";
+        case "status.podIP" -> address;
+        default -> pod.getSpec().getNodeName();
+      };
     }
     return new String(
-        Base64.getDecoder().decode(secret(pod, key.getName()).getData().get(key.getKey())),
+        Base64.getDecoder().decode(files.secret(pod, key.getName()).getData().get(key.getKey())),
         StandardCharsets.UTF_8);
   }
 
-  /** The entries of a Secret as a pod sees them in a volume. */
-  private Path files(Pod pod, String secret) throws IOException {
-    Path folder = Files.createDirectories(dir.resolve(pod.getMetadata().getName() + "-" + secret));
-    for (Map.Entry<String, String> entry : secret(pod, secret).getData().entrySet()) {
-      Files.write(folder.resolve(entry.getKey()), Base64.getDecoder().decode(entry.getValue()));
-    }
-    return folder;
-  }
-
-  /** A pod waits for its Secrets. */
-  private Secret secret(Pod pod, String name) {
-    return client
-        .secrets()
-        .inNamespace(pod.getMetadata().getNamespace())
-        .withName(name)
-        .waitUntilCondition(Objects::nonNull, TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-  }
-
   private static void awaitReady(Running one) {
-    Probe readiness = one.pod.getSpec().getContainers().getFirst().getReadinessProbe();
+    Container container = one.pod.getSpec().getContainers().getFirst();
+    Probe readiness =
+        container.getReadinessProbe() != null
+            ? container.getReadinessProbe()
+            : container.getStartupProbe();
     if (readiness == null) {
       return;
     }
     HTTPGetAction probe = readiness.getHttpGet();
-    String address = one.pod.getStatus().getPodIP() + ":8080" + probe.getPath();
+    String address =
+        ChartServices.onLoopback(one.pod.getStatus().getPodIP()) + ":8080" + probe.getPath();
     HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address)).build();
     await()
         .atMost(TIMEOUT)
@@ -367,10 +394,13 @@ final class ChartPods implements AutoCloseable {
 
   @Override
   public void close() {
+    // A pod may still wait for a Secret.
+    workers.values().forEach(ExecutorService::shutdownNow);
     workers.values().forEach(ExecutorService::close);
     List<Process> all = pods.values().stream().flatMap(List::stream).map(Running::process).toList();
     all.forEach(Process::destroy);
     all.forEach(ChartPods::awaitEnd);
+    services.close();
     client.close();
   }
 

@@ -232,7 +232,8 @@ class ChartVariantsIT {
         rendered("site-manager", ingress + ",certificateSecret=tls,ingress.annotations.ssl=true");
     assertThat(ofKind(objects, "Ingress").at("/metadata/annotations"))
         .isEqualTo(
-            YAML.readTree("{ssl: 'true', nginx.ingress.kubernetes.io/backend-protocol: HTTPS}"));
+            YAML.readTree(
+                "{ssl: 'true', nginx.ingress.kubernetes.io/backend-protocol: HTTPS, route.openshift.io/termination: reencrypt}"));
     assertThat(ofKind(objects, "Service").at("/spec/ports/0/appProtocol").asText())
         .isEqualTo("https");
   }

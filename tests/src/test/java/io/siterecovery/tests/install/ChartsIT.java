@@ -110,10 +110,13 @@ class ChartsIT {
   void the_commands_of_the_pages_install_upgrade_roll_back_and_uninstall() throws Exception {
     PrintedCommands install = PrintedCommands.of("docs/install.md");
     PrintedCommands operations = PrintedCommands.of("docs/operations.md");
-    List<String> lines = new ArrayList<>(install.startingWith("kubectl create namespace"));
-    lines.addAll(install.startingWith("kubectl -n site-recovery create secret"));
+    List<String> lines = new ArrayList<>();
     for (String chart : List.of("site-recovery ", "drbd-agent ")) {
-      lines.addAll(install.startingWith("helm install " + chart));
+      lines.add(
+          install
+              .startingWith("helm install " + chart)
+              .getFirst()
+              .replaceFirst(" --kube-context \\S+", ""));
       lines.addAll(operations.startingWith("helm upgrade " + chart));
       lines.addAll(operations.startingWith("helm uninstall " + chart));
       // The other chart belongs on another cluster, and has the same definitions.
@@ -197,6 +200,64 @@ class ChartsIT {
                     "strimzi.create=true,strimzi.listener=nodeport,"
                         + "strimzi.alternativeNames={10.0.0.1,n2}")))
         .contains("{bootstrap: {alternativeNames: [\"10.0.0.1\",\"n2\"]}}");
+  }
+
+  @Test
+  void the_broker_is_included_only_without_another_kafka() throws Exception {
+    assertThat(rendered("site-recovery"))
+        .doesNotContain("broker-connection", "siterecovery-broker");
+    assertThat(helm.out("template", CHARTS + "site-recovery", "-n", "dr"))
+        .contains("value: \"broker.dr.svc:9093\"", "secretName: broker-connection", "port: 9094")
+        .containsPattern("KAFKA_REPLICATION\n +value: \"1\"");
+  }
+
+  @Test
+  void the_test_alert_is_a_rule_of_its_own_and_only_on_request() throws Exception {
+    String monitored = "monitoring.objects=Always";
+    assertThat(rendered("site-recovery", "--set", monitored)).doesNotContain("SiteRecoveryTest\n");
+    String rules =
+        rendered(
+                "site-recovery",
+                "--set",
+                monitored + ",monitoring.testAlert=true",
+                "-s",
+                "templates/monitoring.yaml")
+            .replaceAll("(?m)^walk.go.*$", "");
+    try (MappingIterator<JsonNode> all =
+        new YAMLMapper().readerFor(JsonNode.class).readValues(rules)) {
+      assertThat(all.readAll())
+          .map(object -> object.at("/spec/groups/1/rules/0/alert").asText())
+          .contains("SiteRecoveryTest");
+    }
+  }
+
+  @Test
+  void openshift_without_user_workload_monitoring_is_warned() throws Exception {
+    cluster
+        .kubectl()
+        .apply(
+            """
+        apiVersion: apiextensions.k8s.io/v1
+        kind: CustomResourceDefinition
+        metadata: {name: clusterversions.config.openshift.io}
+        spec:
+          group: config.openshift.io
+          scope: Cluster
+          names: {kind: ClusterVersion, plural: clusterversions}
+          versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+        """);
+    String preview =
+        "helm install it ./charts/site-recovery --dry-run=server | sed -n '/^NOTES:/,$p'";
+    assertThat(helm.type(preview)).contains("user workload monitoring is off");
+    helm.type("kubectl create namespace openshift-monitoring");
+    helm.type(
+        PrintedCommands.of("docs/openshift.md")
+            .startingWith("kubectl -n openshift-monitoring create")
+            .getFirst());
+    assertThat(helm.type(preview))
+        .contains("is starting")
+        .doesNotContain("user workload monitoring");
+    cluster.kubectl().out("delete", "crds", "--all");
   }
 
   /** A variable would keep its value until the pod is made again. */
@@ -328,8 +389,14 @@ class ChartsIT {
 
   @Test
   void a_missing_value_is_named_with_what_to_type() throws Exception {
-    assertThat(helm.err("template", CHARTS + "site-recovery"))
-        .contains("--set kafka.bootstrapServers=");
+    for (String other :
+        List.of("strimzi.create=true", "kafka.caSecret=ca", "kafka.securityProtocol=SSL")) {
+      assertThat(helm.err("template", CHARTS + "site-recovery", "--set", other))
+          .contains("--set kafka.bootstrapServers=");
+    }
+    assertThat(
+            helm.err("template", CHARTS + "site-recovery", "--set", "broker.serviceType=ClusterIP"))
+        .contains("broker.address is missing");
     assertThat(helm.err("template", CHARTS + "drbd-agent", "--set", "clusterName=c"))
         .contains("kubectl get namespace kube-system");
   }

@@ -80,6 +80,11 @@ final class HelmCli {
     return ended.text();
   }
 
+  /** The same for a line that must fail. */
+  String refused(String line) throws Exception {
+    return type("if " + line + "; then echo it succeeded; false; fi");
+  }
+
   private Ended run(String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(helm.toString()));
     command.addAll(List.of(arguments));
@@ -90,6 +95,7 @@ final class HelmCli {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("KUBECONFIG", kubeconfig);
     builder.environment().put("HOME", home.toString());
+    builder.environment().remove("PGCTL_HOME");
     return builder;
   }
 

@@ -36,6 +36,7 @@ class ImageFilesTest {
         "site-manager",
         "drbd-agent",
         "drbd-operator",
+        "broker",
         "pgctl"
       })
   void files_that_an_image_copies_are_not_in_dockerignore(String name) throws Exception {

@@ -1,214 +1,293 @@
 package io.siterecovery.tests.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.siterecovery.sandbox.players.Delays;
+import io.siterecovery.model.Release;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.siterecovery.sandbox.quickstart.BareWorld;
-import io.siterecovery.tests.clusters.EmbeddedCluster;
-import io.siterecovery.tests.clusters.RealCluster;
-import io.siterecovery.tests.clusters.TestCluster;
-import io.siterecovery.tests.install.HelmCli.Release;
-import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Types the commands of docs/install.md up to the first failover, and then those of
- * docs/operations.md, on three clusters without any part of Site Recovery. These have Kubernetes'
- * own programs, or embedded API servers where those cannot be installed.
+ * Types the commands of docs/install.md and docs/operations.md, with pods from the pushed images.
  */
 @Tag("critical")
 class InstallationIT {
 
-  private static final List<String> CLUSTERS = List.of("cluster1", "cluster2", "cluster3");
-  private static final Duration GUEST = Duration.ofMillis(400);
   private static final String WAIT = "kubectl wait --for=jsonpath='{.status.%s}'=%s ";
   private static final String GROUP = "pg/web-tier -n staging --timeout=300s";
   private static final String READY = "kubectl wait --for=condition=ReadyForFailover " + GROUP;
+  private static final String GUESTS =
+      "kubectl get vmi -n staging -o jsonpath='{.items[*].metadata.uid}'";
+  private static final String ROLLOUT =
+      "kubectl -n site-recovery rollout status --timeout=900s deployment/";
 
-  @TempDir Path dir;
+  /** The API servers are on loopback. The usual timeouts would assert speed on a shared machine. */
+  private static final String SETTINGS =
+      " -e '{\"allowed_cidrs\": [\"127.0.0.0/8\"], \"wait_seconds\": 900, \"site_recovery_values\": {\"controlPlane\": {\"replicas\": 1}}}'";
 
-  private final Vertx vertx = Vertx.vertx();
-  private final List<TestCluster> servers = new ArrayList<>();
+  /** The last release, which needs a Kafka of the user's own. */
+  private static final String RELEASED = "4aed6255";
+
   private final PrintedCommands installing = PrintedCommands.of("docs/install.md");
   private final PrintedCommands operating = PrintedCommands.of("docs/operations.md");
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path dir;
+
+  private BareClusters in;
 
   /** Made while a failover is under way. */
   private VeleroBackup backup = new VeleroBackup("", List.of());
 
-  /** Whether the playbook also runs with {@code --check}, before and after the installation. */
-  private boolean checks;
-
   InstallationIT() throws IOException {}
 
-  @AfterEach
-  void stop() throws Exception {
-    servers.forEach(TestCluster::close);
-    vertx.close().await(10, TimeUnit.SECONDS);
+  @BeforeEach
+  void start() throws Exception {
+    PlaybooksIT.requireTool("ansible-playbook");
+    in = new BareClusters(dir);
+    in.pushImages();
   }
 
-  /** In the fourth shard, the next test takes the same steps first. */
+  @AfterEach
+  void stop() {
+    if (in != null) {
+      in.close();
+    }
+  }
+
   @Test
   @Tag("shard-1")
-  @Tag("shard-2")
   @Tag("shard-3")
   void from_the_images_to_the_first_failover_an_upgrade_and_the_end() throws Exception {
-    type((_, _) -> {});
+    String output = in.quorum.type(playbook() + SETTINGS);
+    System.out.println(output);
+    assertThat(output)
+        .contains(
+            "http://localhost:8080",
+            "deployment verify prod -n default --storage-class linstor-geo");
+    logInAsPrinted(output);
+    assertThat(in.quorum.type("bin/pgctl version"))
+        .contains(
+            "Client Version: " + Release.VERSION, "Control Plane Version: " + Release.VERSION);
+    assertThat(in.quorum.type("bin/pgctl deployment preflight prod"))
+        .contains("agents: 3 reporting");
+    // The product documents print this after the playbook.
+    in.quorum.type(
+        "helm install site-manager ./charts/site-manager --namespace site-recovery --dry-run=server");
+
+    protect();
+    loseTheBroker();
+    moveThereAndBack(in.primary, in.quorum);
+    in.assertThatRbacRefusedNothing();
+    uninstall();
   }
 
   @Test
   @Tag("shard-4")
   void after_the_end_a_backup_is_restored_and_all_is_installed_again() throws Exception {
-    checks = true;
-    type(
-        (world, clusters) -> {
-          backup.lose(clusters.getLast());
-          installAgain(world.kafka(), clusters);
-        });
+    String check = playbook() + SETTINGS + " --check --diff";
+    List<Long> before = in.writesOfTheUser();
+    in.quorum.type(check);
+    assertThat(in.writesOfTheUser()).isEqualTo(before);
+    in.quorum.type(playbook() + SETTINGS);
+    assertThat(in.quorum.type(check)).contains("changed=0");
+
+    protect();
+    moveThereAndBack(in.primary, in.quorum);
+    in.assertThatRbacRefusedNothing();
+    uninstall();
+    backup.lose(in.quorum);
+    installAgain();
   }
 
-  /** Commands that follow all others. */
-  private interface Afterwards {
-    void type(BareWorld world, List<HelmCli> clusters) throws Exception;
+  @Test
+  @Tag("shard-2")
+  void with_helm_each_mistake_names_its_fix_and_the_printed_commands_install() throws Exception {
+    HelmCli shell = in.withContexts();
+    for (String chart : installing.startingWith("helm install ")) {
+      boolean isMistaken = chart.startsWith("helm install site-recovery ");
+      shell.type(
+          in.withRegistry(chart) + (isMistaken ? "/typo --set controlPlane.replicas=1" : ""));
+    }
+    shell.type(installing.startingWith("bin/pgctl init").getFirst());
+    String create =
+        installing.startingWith("bin/pgctl deployment create").getFirst()
+            + " --allowed-cidrs 127.0.0.0/8";
+    assertThat(shell.refused(create))
+        .contains(
+            "cluster3 cannot pull the image "
+                + in.registry.address()
+                + "/typo/site-recovery/broker",
+            "global.imageRegistry");
+
+    String upgrade = operating.startingWith("helm upgrade site-recovery").getFirst();
+    shell.type(
+        upgrade
+            + " --set broker.address=127.0.0.1:1,global.imageRegistry="
+            + in.registry.address());
+    shell.type(ROLLOUT + "tenant-manager");
+    assertThat(shell.refused(create.replace(" prod ", " first ") + " --timeout 60"))
+        .contains(
+            "The node agents of cluster2 have not reported. They must reach Kafka at 127.0.0.1:1");
+    await()
+        .atMost(Duration.ofMinutes(5))
+        .pollInterval(Duration.ofSeconds(5))
+        .until(
+            () -> shell.type("bin/pgctl status"),
+            text -> text.contains("Waiting for the first report of the node agents"));
+
+    shell.type(upgrade + " --set broker.address=");
+    shell.type(ROLLOUT + "broker");
+    assertThat(shell.type("bin/pgctl deployment connect-agents"))
+        .contains(in.quorumPods.addressOf("site-recovery", "broker-external") + ":9094");
+    assertThat(shell.type(create.replace("production", "staging") + " --timeout 900"))
+        .contains("The deployment is active");
+    assertThat(shell.type("kubectl get pz prod -n dr-prod -o jsonpath={.spec.drbdActions}"))
+        .isEqualTo("Agent");
+    protect();
+    failOver("first");
+    in.assertThatRbacRefusedNothing();
   }
 
-  private void type(Afterwards afterwards) throws Exception {
-    PlaybooksIT.requireTool("ansible-playbook");
-    Path home = Files.createDirectories(dir.resolve("home"));
-    Files.createDirectories(home.resolve(".kube"));
-    HelmCli helm = HelmCli.of(Release.HELM_3, home, "");
-    Podman podman = Podman.in(Files.createDirectories(dir.resolve("podman")));
-    buildImages(podman);
-    startServers();
-    try (BareWorld world =
-        BareWorld.start(
-            dir.resolve("world"),
-            server("cluster1").administrator("players"),
-            server("cluster2").administrator("players"),
-            new Delays(GUEST, GUEST))) {
-      List<HelmCli> clusters =
-          CLUSTERS.stream().map(cluster -> helm.on(kubeconfig(cluster, home))).toList();
-      try (ChartPods _ = pods(world, "cluster1", podman);
-          ChartPods _ = pods(world, "cluster2", podman);
-          ChartPods _ = pods(world, "cluster3", podman)) {
-        install(world, clusters.getLast());
-        moveThereAndBack(clusters.getFirst(), clusters.getLast());
-        for (String cluster : CLUSTERS) {
-          assertThat(server(cluster).refusals()).as(cluster).isEmpty();
-        }
-        uninstall(clusters);
-        afterwards.type(world, clusters);
-      }
+  /** Builds the last release from Git, which takes too long for every fourth build. */
+  @Test
+  @Tag("campaign")
+  void an_upgrade_of_the_last_release_keeps_its_kafka_and_a_wrong_registry_harms_nothing()
+      throws Exception {
+    Path old = Files.createDirectories(dir.resolve("released"));
+    in.podman.type(
+        """
+        git archive %s | tar -x -C %s
+        cd %2$s
+        mvn -B -q -Dmaven.test.skip=true -Dcyclonedx.skip -pl packaging/control-plane,tenant-manager,drbd-agent package
+        for image in control-plane tenant-manager drbd-agent; do
+          docker build --build-arg BASE=jre -f images/$image/Containerfile -t %s/site-recovery/$image:0.1.0-SNAPSHOT .
+        done
+        """
+            .formatted(RELEASED, old, in.registry.address()));
+    BareWorld.OwnKafka kafka = in.world.startKafka();
+    PrintedCommands preparing = PrintedCommands.of("docs/kafka.md");
+    in.quorum.type(preparing.startingWith("kubectl create namespace").getFirst());
+    for (String secret : preparing.startingWith("kubectl -n site-recovery create secret")) {
+      in.quorum.type(
+          secret.replace("…", kafka.users().get(secret.replaceFirst(".*user=(\\S+).*", "$1"))));
+    }
+    String settings = SETTINGS.replace("}}}", "}, \"tenantManager\": {\"kafkaReplication\": 1}}}");
+    in.quorum.type(
+        "cd %s; %s%s -e kafka_security_protocol=SASL_PLAINTEXT -e kafka_bootstrap_servers=%s"
+            .formatted(old, playbook(), settings, kafka.bootstrap()));
+    protect();
+    String guests = in.primary.type(GUESTS);
+
+    assertThat(in.quorum.refused(playbook() + "/typo" + settings))
+        .contains("cannot pull the image", "-e image_registry");
+    in.primary.type(READY);
+    in.quorum.type(playbook() + settings);
+    assertThat(in.quorum.type("kubectl get deployments -n site-recovery -o wide"))
+        .contains("control-plane:" + Release.VERSION, "site-manager:" + Release.VERSION)
+        .doesNotContain("broker");
+    assertThat(in.primary.type(GUESTS)).isEqualTo(guests);
+    failOver("upgraded");
+  }
+
+  private String playbook() {
+    return in.withRegistry(
+        installing.startingWith("ansible-playbook site-recovery-infra.yml").getFirst());
+  }
+
+  private void logInAsPrinted(String output) throws Exception {
+    Matcher login = Pattern.compile("Log in with the output of: ([^\"]+)").matcher(output);
+    assertThat(login.find()).as(output).isTrue();
+    String console = "http://" + in.quorumPods.addressOf("site-recovery", "console") + ":8080";
+    String token = in.quorum.type(login.group(1)).strip();
+    String siteToken =
+        in.dr
+            .type(
+                PrintedCommands.of("docs/site-manager.md")
+                    .startingWith("kubectl -n site-recovery create token siterecovery-group-editor")
+                    .getFirst())
+            .strip();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      String cookie =
+          http.send(post(console, "/api/session", token).build(), BodyHandlers.discarding())
+              .headers()
+              .firstValue("Set-Cookie")
+              .orElseThrow()
+              .replaceFirst(";.*", "");
+      var atSite =
+          http.send(
+              post(console, "/api/deployments/prod/sites/cluster2/session", siteToken)
+                  .header("Cookie", cookie)
+                  .build(),
+              BodyHandlers.ofString());
+      assertThat(atSite.statusCode()).as(atSite.body()).isBetween(200, 204);
     }
   }
 
-  /**
-   * Builds the images without pushing them: there is no registry, and the clusters' nodes have the
-   * images.
-   */
-  private void buildImages(Podman podman) throws Exception {
-    String printed = PrintedCommands.block("docs/install.md", "docker build");
-    podman.type(
-        printed
-            .replaceAll("(?m)^(mvn|docker push|docker build .*drbd-utils$).*", "")
-            .replace("docker build ", "docker build --build-arg BASE=jre "));
+  private static HttpRequest.Builder post(String console, String path, String token) {
+    return HttpRequest.newBuilder(URI.create(console + path))
+        .header("Origin", console)
+        .POST(BodyPublishers.ofString("{\"token\": \"" + token + "\"}"));
   }
 
-  private void startServers() throws Exception {
-    boolean real = RealCluster.isAvailable();
-    for (String name : CLUSTERS) {
-      servers.add(
-          real
-              ? RealCluster.start(name, dir.resolve(name))
-              : EmbeddedCluster.start(vertx, name, dir.resolve(name)));
-    }
+  private void protect() throws Exception {
+    String page = "docs/failover.md";
+    Files.writeString(
+        dir.resolve("group.yaml"), PrintedCommands.block(page, "kind: ProtectionGroup"));
+    Files.writeString(dir.resolve("there.yaml"), PrintedCommands.block(page, "kind: Failover"));
+    in.primary.type("kubectl apply -f " + dir.resolve("group.yaml"));
+    in.primary.type(READY);
   }
 
-  private TestCluster server(String cluster) {
-    return servers.get(CLUSTERS.indexOf(cluster));
+  private void failOver(String name) throws Exception {
+    in.primary.type(READY);
+    in.primary.type(
+        "sed 's/name: web-tier-to-dr/name: %s/' %s | kubectl apply -f -"
+            .formatted(name, dir.resolve("there.yaml")));
+    in.primary.type(
+        WAIT.formatted("state", "Completed") + "failover/" + name + " -n staging --timeout=300s");
   }
 
-  private Path kubeconfig(String cluster, Path home) {
-    try {
-      return Files.writeString(
-          home.resolve(".kube/config-" + cluster), server(cluster).administrator("admin"));
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
-  }
+  /** The next broker has no topics, and knows neither the agents nor the deployment's users. */
+  private void loseTheBroker() throws Exception {
+    String guests = in.primary.type(GUESTS);
 
-  private ChartPods pods(BareWorld world, String cluster, Podman podman) throws IOException {
-    Path files = Files.createDirectories(dir.resolve("pods-" + cluster));
-    return new ChartPods(server(cluster), podman, files, node -> drbd(world, node, files));
-  }
-
-  /** The stand-ins for a node's kernel; the image's user may run them. */
-  private static List<String> drbd(BareWorld world, String node, Path files) throws IOException {
-    Path drbdsetup = Path.of(world.drbd().drbdsetupCommand(node, files).getFirst());
-    for (Path program : List.of(drbdsetup, drbdsetup.resolveSibling("drbdadm"))) {
-      Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
-    }
-    return List.of(
-        drbdsetup + ":/usr/sbin/drbdsetup",
-        drbdsetup.resolveSibling("drbdadm") + ":/usr/sbin/drbdadm");
-  }
-
-  private void install(BareWorld world, HelmCli quorum) throws Exception {
-    quorum.type(installing.startingWith("kubectl create namespace").getFirst());
-    for (String secret : installing.startingWith("kubectl -n site-recovery create secret")) {
-      String typed = secret;
-      for (Map.Entry<String, String> user : world.kafkaUsers().entrySet()) {
-        if (secret.contains("=" + user.getKey())) {
-          typed = secret.replace("…", user.getValue());
-        }
-      }
-      quorum.type(typed);
-    }
-    String playbook =
-        installing
-            .startingWith("ansible-playbook site-recovery-infra.yml")
-            .getFirst()
-            .replace("kafka.example.com:9093", world.kafka());
-    assertThat(playbook).contains(world.kafka());
-    playbook +=
-        " -e kafka_security_protocol=SASL_PLAINTEXT"
-            + " -e '{\"allowed_cidrs\": [\"127.0.0.0/8\"], \"site_recovery_values\":"
-            + " {\"controlPlane\": {\"replicas\": 1},"
-            + " \"tenantManager\": {\"kafkaReplication\": 1}}}'";
-    String check = playbook + " --check --diff";
-    if (checks) {
-      List<Long> before = writesOfUsers();
-      quorum.type(check);
-      assertThat(writesOfUsers()).isEqualTo(before);
-    }
-    quorum.type(playbook);
-    // The manual's timeout is for a machine of its own. Here it would assert speed.
-    String wait =
-        installing.startingWith("kubectl --kubeconfig ~/.kube/config-cluster3").getFirst();
-    quorum.type(
-        wait.replace("--timeout=300s", "--timeout=900s").strip()
-            + " || { kubectl get protectionzones -A -o yaml; false; }");
-    if (checks) {
-      assertThat(quorum.type(check)).contains("changed=0");
-    }
-  }
-
-  private List<Long> writesOfUsers() {
-    return servers.stream().map(server -> server.writesOf("admin")).toList();
+    in.quorumPods.kill("site-recovery", "broker");
+    in.quorum.type(
+        "kubectl wait pz/prod -n dr-prod --timeout=300s --for=condition=KafkaAvailable=False");
+    in.quorumPods.resume("site-recovery", "broker");
+    long start = System.nanoTime();
+    await()
+        .atMost(Duration.ofMinutes(5))
+        .pollInterval(Duration.ofSeconds(2))
+        .until(
+            () ->
+                in.quorum.type(
+                    "kubectl get pz/prod -n dr-prod -o jsonpath={.status.conditions[*].type}"),
+            types -> !types.contains("KafkaAvailable"));
+    in.quorum.type(WAIT.formatted("verdicts", "Healthy") + "pz/prod -n dr-prod --timeout=300s");
+    in.primary.type(READY);
+    System.out.println(
+        "Ready for failover again after " + Duration.ofNanos(System.nanoTime() - start));
+    assertThat(in.primary.type(GUESTS)).isEqualTo(guests).isNotBlank();
   }
 
   /**
@@ -217,17 +296,12 @@ class InstallationIT {
    */
   private void moveThereAndBack(HelmCli primary, HelmCli quorum) throws Exception {
     String page = "docs/failover.md";
-    Files.writeString(
-        dir.resolve("group.yaml"), PrintedCommands.block(page, "kind: ProtectionGroup"));
-    String failover = PrintedCommands.block(page, "kind: Failover");
-    Files.writeString(dir.resolve("there.yaml"), failover);
+    String failover = Files.readString(dir.resolve("there.yaml"));
     Files.writeString(
         dir.resolve("back.yaml"),
         failover
             .replace("web-tier-to-dr", "back")
             .replace("targetCluster: dr", "targetCluster: primary"));
-    primary.type("kubectl apply -f " + dir.resolve("group.yaml"));
-    primary.type(READY);
     primary.type("kubectl apply -f " + dir.resolve("there.yaml"));
     primary.type(PrintedCommands.of(page).startingWith("kubectl wait").getFirst());
 
@@ -246,16 +320,20 @@ class InstallationIT {
     primary.type(WAIT.formatted("state", "Completed") + "failover/back -n staging --timeout=300s");
   }
 
-  private void uninstall(List<HelmCli> clusters) throws Exception {
-    clusters.getLast().type(operating.startingWith("helm uninstall site-recovery").getFirst());
-    for (HelmCli site : clusters.subList(0, 2)) {
-      site.type(operating.startingWith("helm uninstall drbd-agent").getFirst());
+  private void uninstall() throws Exception {
+    for (String line : operating.startingWith("helm uninstall ")) {
+      for (HelmCli cluster :
+          line.contains("drbd-agent") ? List.of(in.primary, in.dr) : List.of(in.quorum)) {
+        cluster.type(line);
+      }
+    }
+    for (HelmCli site : List.of(in.primary, in.dr)) {
       // The second installation of the chart needs this token.
       site.type("kubectl -n site-recovery get serviceaccount siterecovery-control-plane");
     }
-    assertThat(clusters.getFirst().type("kubectl get vmi,pg -n staging"))
+    assertThat(in.primary.type("kubectl get vmi,pg -n staging"))
         .contains("web-vm-1", "web-vm-2", "web-tier");
-    assertThat(clusters.getLast().type("kubectl get own -A")).contains("web-tier");
+    assertThat(in.quorum.type("kubectl get own -A")).contains("web-tier");
   }
 
   /**
@@ -263,42 +341,29 @@ class InstallationIT {
    * as Velero restores pods first. It is older than the last move: no group may move by itself, and
    * the group says which command lets it go on.
    */
-  private void installAgain(String kafka, List<HelmCli> clusters) throws Exception {
-    HelmCli primary = clusters.getFirst();
-    String guests = "kubectl get vmi -n staging -o jsonpath='{.items[*].metadata.uid}'";
-    String before = primary.type(guests);
-    backup.restoreNamespace(clusters.getLast(), dir);
-    clusters
-        .getLast()
-        .type(
-            installing
-                    .startingWith("helm install site-recovery")
-                    .getFirst()
-                    .replace("kafka.example.com:9093", kafka)
-                + " --set kafka.securityProtocol=SASL_PLAINTEXT"
-                + " --set controlPlane.replicas=1,tenantManager.kafkaReplication=1");
-    backup.restore(clusters.getLast(), dir);
-    for (int site = 1; site <= 2; site++) {
-      clusters
-          .get(site - 1)
-          .type(
-              installing
-                  .startingWith("helm install drbd-agent")
-                  .getFirst()
-                  .replace("cluster1", "cluster" + site));
+  private void installAgain() throws Exception {
+    HelmCli primary = in.primary;
+    HelmCli shell = in.withContexts();
+    String before = primary.type(GUESTS);
+    backup.restoreNamespace(in.quorum, dir);
+    shell.type(
+        in.withRegistry(installing.startingWith("helm install site-recovery").getFirst())
+            + " --set controlPlane.replicas=1");
+    backup.restore(in.quorum, dir);
+    for (String agents : installing.startingWith("helm install drbd-agent")) {
+      shell.type(in.withRegistry(agents));
     }
-    clusters
-        .getLast()
-        .type(installing.startingWith("kubectl --kubeconfig ~/.kube/config-cluster3").getFirst());
-    clusters
-        .getLast()
-        .type(
-            "kubectl wait failovers --all -n dr-prod --for=jsonpath='{.status.state}'=Failed"
-                + " --timeout=300s");
+    shell.type(ROLLOUT + "broker");
+    // The new Service has another address.
+    shell.type("bin/pgctl deployment connect-agents");
+    shell.type(WAIT.formatted("phase", "Active") + "pz/prod -n dr-prod --timeout=900s");
+    in.quorum.type(
+        "kubectl wait failovers --all -n dr-prod --for=jsonpath='{.status.state}'=Failed"
+            + " --timeout=300s");
     primary.type(
         "kubectl wait --for=jsonpath='{.status.conditions[?(@.type==\"Owned\")].reason}'=Frozen "
             + GROUP);
-    assertThat(primary.type(guests)).isEqualTo(before).isNotBlank();
+    assertThat(primary.type(GUESTS)).isEqualTo(before).isNotBlank();
     String advice =
         primary.type(
             "kubectl get pg web-tier -n staging -o"
@@ -306,13 +371,10 @@ class InstallationIT {
     Matcher command =
         Pattern.compile("kubectl delete groupownership \\S+ -n [-\\w]+").matcher(advice);
     assertThat(command.find()).as(advice).isTrue();
-    clusters.getLast().type(command.group());
+    in.quorum.type(command.group());
     primary.type(WAIT.formatted("activeCluster", "cluster1") + GROUP);
     primary.type(READY);
-    assertThat(primary.type(guests)).isEqualTo(before);
-    primary.type(
-        "sed 's/name: web-tier-to-dr/name: again/' %s | kubectl apply -f -"
-            .formatted(dir.resolve("there.yaml")));
-    primary.type(WAIT.formatted("state", "Completed") + "failover/again -n staging --timeout=300s");
+    assertThat(primary.type(GUESTS)).isEqualTo(before);
+    failOver("again");
   }
 }

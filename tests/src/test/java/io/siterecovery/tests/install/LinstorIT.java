@@ -62,6 +62,18 @@ class LinstorIT {
       create(name, "{apiVersion: v1, kind: Node, metadata: {name: " + name + "-b}}");
     }
     kubectl("cluster3", "create namespace site-recovery");
+    // The primary site is OpenShift, and the DR site has Cilium.
+    define("cluster1", "ClusterVersion", "clusterversions", "config.openshift.io/v1");
+    define(
+        "cluster1",
+        "AdminNetworkPolicy",
+        "adminnetworkpolicies",
+        "policy.networking.k8s.io/v1alpha1");
+    define(
+        "cluster2",
+        "CiliumClusterwideNetworkPolicy",
+        "ciliumclusterwidenetworkpolicies",
+        "cilium.io/v2");
     for (int site = 0; site < 2; site++) {
       WorkloadPlayers.installCrds(SERVERS.get(site).administrator("players"));
       String uid =
@@ -77,8 +89,18 @@ class LinstorIT {
     Files.writeString(
         home.resolve("linstor.yaml"),
         PrintedCommands.block(PAGE, "install_storage")
-            .replaceFirst(
-                "(?m)^piraeus_manifest:.*", "piraeus_manifest: " + home.resolve("piraeus.yaml")));
+                .replaceFirst(
+                    "(?m)^piraeus_manifest:.*", "piraeus_manifest: " + home.resolve("piraeus.yaml"))
+            + "linstor_driver_toolkit: {cluster1: mirror/toolkit:4}\n");
+  }
+
+  private static void define(String cluster, String kind, String plural, String apiVersion)
+      throws Exception {
+    String[] api = apiVersion.split("/", 2);
+    create(
+        cluster,
+        "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %2$s.%3$s, annotations: {api-approved.kubernetes.io: unapproved}}, spec: {group: %3$s, scope: Cluster, names: {kind: %1$s, plural: %2$s}, versions: [{name: %4$s, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}"
+            .formatted(kind, plural, api[0], api[1]));
   }
 
   @AfterAll
@@ -97,10 +119,11 @@ class LinstorIT {
     List<Long> before = writes();
     assertThat(
             refused(
-                "-e '{piraeus_manifest: absent.yaml, linstor_pool: {lvm: {}}, linstor_allowed_cidrs: 10.0.0.0/8, linstor_endpoint: \"http://a:3370\"}'"))
+                "-e '{linstor_driver_toolkit: {}, piraeus_manifest: absent.yaml, linstor_pool: {lvm: {}}, linstor_allowed_cidrs: 10.0.0.0/8, linstor_endpoint: \"http://a:3370\"}'"))
         .contains("More than one cluster has nodes named cluster1-a, cluster1-b.")
         .contains("The Piraeus operator is not installed on cluster3, cluster1, cluster2")
         .contains("linstor_pool must have one of lvmThinPool")
+        .contains("OpenShift on cluster1 has no kernel headers")
         .contains("linstor_allowed_cidrs must be a list of CIDR ranges")
         .contains("linstor_endpoint=http://a:3370 is not valid")
         .contains("Storage class linstor-geo exists on cluster1 with another provisioner");
@@ -133,7 +156,13 @@ class LinstorIT {
   @Test
   @Order(4)
   void the_playbook_installs_one_linstor_cluster_on_three_clusters() throws Exception {
-    playbook("");
+    assertThat(playbook("")).contains("Pods on cluster3 can delete volumes");
+    assertThat(field("cluster1", "linstorsatelliteconfiguration/driver-toolkit", "..image"))
+        .isEqualTo("mirror/toolkit:4");
+    assertThat(field("cluster1", "adminnetworkpolicy/site-recovery-linstor", "..port"))
+        .isEqualTo("3366 3370");
+    assertThat(field("cluster2", "ciliumclusterwidenetworkpolicy/site-recovery-linstor", "..port"))
+        .isEqualTo("3366 3370");
     for (String site : NAMES.subList(0, 2)) {
       assertThat(field(site, "linstorcluster/linstorcluster", ".spec.externalController.url"))
           .isEqualTo("http://" + PiraeusPlayer.ADDRESS + ":3370");
@@ -303,7 +332,7 @@ class LinstorIT {
     return PrintedCommands.of("docs/install.md")
             .startingWith("ansible-playbook site-recovery-infra.yml")
             .getFirst()
-        + " -e kafka_security_protocol=PLAINTEXT -e @"
+        + " -e kafka_bootstrap_servers=kafka:9093 -e kafka_security_protocol=PLAINTEXT -e @"
         + home.resolve("linstor.yaml")
         + " "
         + more;

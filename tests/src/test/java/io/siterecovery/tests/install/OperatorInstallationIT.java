@@ -1,5 +1,6 @@
 package io.siterecovery.tests.install;
 
+import static io.siterecovery.model.Release.VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.tests.clusters.EmbeddedCluster;
@@ -76,7 +77,9 @@ class OperatorInstallationIT {
     Podman podman = Podman.in(Files.createDirectories(dir.resolve("podman")));
     podman.type(
         "docker build --build-arg BASE=jre -f images/drbd-operator/Containerfile"
-            + " -t registry.example.com/site-recovery/drbd-operator:0.1.0-SNAPSHOT .");
+            + " -t registry.example.com/site-recovery/drbd-operator:"
+            + VERSION
+            + " .");
     try (TestCluster cluster =
             RealCluster.isAvailable()
                 ? RealCluster.start("cluster1", dir.resolve("cluster1"))

@@ -71,7 +71,7 @@ class PlaybooksIT {
       new ProcessBuilder(tool, "--version").redirectErrorStream(true).start().waitFor();
     } catch (IOException e) {
       System.err.println("SKIPPED: playbooks are not tested: " + tool + " is missing");
-      Assumptions.abort(tool + " is missing (Debian: ansible, ansible-lint, yamllint)");
+      Assumptions.abort(tool + " is missing (.ci/run names its Debian package)");
     }
   }
 
@@ -82,7 +82,6 @@ class PlaybooksIT {
     run(0, List.of("ansible-lint", "--offline", "-p", "site-recovery-infra.yml", "ansible"));
   }
 
-  /** The command is the one that the page prints, without the settings of Kafka. */
   @Test
   @Order(2)
   void a_missing_prerequisite_is_named_and_nothing_changes() throws Exception {
@@ -103,8 +102,8 @@ class PlaybooksIT {
         "containers": [{"name": "satellite", "image": "satellite"}], "tolerations": [
         {"key": "drbd.linbit.com/lost-quorum", "effect": "NoSchedule"}]}}'""");
     String typed =
-        printed.replaceAll(" -e kafka_\\S+", "").replace("dr_cluster=cluster2", "dr_cluster=off")
-            + " -e qourum_cluster=cluster3 -e kafka_ca_secret=ca -e helm_binary="
+        printed.replace("dr_cluster=cluster2", "dr_cluster=off")
+            + " -e qourum_cluster=cluster3 -e kafka_bootstrap_servers=kafka:9093 -e kafka_address=a:1 -e kafka_ca_secret=ca -e helm_binary="
             + helm.path();
     Files.writeString(
         home.resolve(".kube/config-off"),
@@ -121,7 +120,7 @@ class PlaybooksIT {
         .contains("KubeVirt is not installed on cluster1")
         .contains("cluster1 has no storage class with provisioner linstor.csi.linbit.com")
         .contains("The LINSTOR satellites on cluster1 do not tolerate the taint")
-        .contains("kafka_bootstrap_servers is missing")
+        .contains("kafka_address applies only to the included broker")
         .contains("create secret generic control-plane-kafka")
         .contains("create secret generic ca --from-file=ca.crt")
         .contains("changed=0");
@@ -189,8 +188,8 @@ class PlaybooksIT {
 
   @Test
   @Order(4)
-  void a_second_run_changes_nothing() throws Exception {
-    assertThat(installOperatorModel(SERVERS.get(2))).contains("changed=0");
+  void a_second_run_changes_nothing_even_without_the_settings_of_kafka() throws Exception {
+    assertThat(installOperatorModel(SERVERS.get(2), "")).contains("changed=0");
   }
 
   /** It is not told again what the installation was told, such as the registry. */
@@ -214,7 +213,8 @@ class PlaybooksIT {
   void on_two_clusters_the_control_plane_runs_at_the_dr_site() throws Exception {
     prepareSites(SERVERS.subList(3, 5), "cluster5");
     kubectl("cluster5", "apply -f resource-model/crds");
-    installOperatorModel(SERVERS.get(4));
+    assertThat(installOperatorModel(SERVERS.get(4)))
+        .contains("pgctl is configured for other clusters");
     assertThat(kubectl("cluster5", "get deployments,daemonsets -A"))
         .containsPattern("site-recovery +deployment.apps/control-plane")
         .containsPattern("site-recovery-agents +daemonset.apps/drbd-agent")
@@ -228,6 +228,13 @@ class PlaybooksIT {
    * @param quorum the third cluster, or the DR cluster of two
    */
   private static String installOperatorModel(KubernetesApiServer quorum) throws Exception {
+    return installOperatorModel(
+        quorum,
+        " -e kafka_bootstrap_servers=kafka:9093 -e kafka_security_protocol=PLAINTEXT -e kafka_ca_secret=ca");
+  }
+
+  private static String installOperatorModel(KubernetesApiServer quorum, String kafka)
+      throws Exception {
     Path model = home.resolve("operator.yaml");
     Files.writeString(
         model, PrintedCommands.block("docs/install.md", "deployment_model: drbd-operator"));
@@ -247,10 +254,7 @@ class PlaybooksIT {
     try (KubernetesClient client = ChartPods.client(new EmbeddedCluster(quorum));
         var _ = client.apps().deployments().inAnyNamespace().inform(ready(client))) {
       return HelmCli.of(HelmCli.Release.HELM_3, home, "")
-          .type(
-              printed.replace("-e deployment_model=linstor", "-e @" + model)
-                  + " -e kafka_security_protocol=PLAINTEXT"
-                  + " -e kafka_ca_secret=ca");
+          .type(printed.replace("-e deployment_model=linstor", "-e @" + model) + kafka);
     }
   }
 

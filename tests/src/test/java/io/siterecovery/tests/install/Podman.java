@@ -21,7 +21,15 @@ import org.junit.jupiter.api.Assumptions;
 record Podman(Path dir) {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final long TIMEOUT_MINUTES = 5;
+  private static final long TIMEOUT_MINUTES = 15;
+
+  /** Like Docker, accepts plain HTTP on loopback. */
+  private static final String REGISTRIES =
+      """
+      [[registry]]
+      location="127.0.0.1"
+      insecure=true
+      """;
 
   /** For machines without systemd and without the right to raise limits. */
   private static final String SETTINGS =
@@ -38,11 +46,12 @@ record Podman(Path dir) {
     Podman podman = new Podman(dir);
     Path docker = Files.createDirectories(dir.resolve("bin")).resolve("docker");
     Files.writeString(dir.resolve("containers.conf"), SETTINGS);
+    Files.writeString(dir.resolve("registries.conf"), REGISTRIES);
     Files.writeString(
         docker,
         """
         #!/usr/bin/env bash
-        export CONTAINERS_CONF=%1$s/containers.conf
+        export CONTAINERS_CONF=%1$s/containers.conf CONTAINERS_REGISTRIES_CONF=%1$s/registries.conf
         exec podman --root %1$s/images --runroot %1$s/run "$@"
         """
             .formatted(dir));
@@ -77,6 +86,12 @@ record Podman(Path dir) {
   void type(String lines) throws Exception {
     Ended ended = run(List.of("bash", "-ec", lines));
     assertThat(ended.exit()).as("%s: %s", lines, ended.text()).isZero();
+  }
+
+  /** Pulls an image unless it is present. Returns the problem. */
+  String pull(String image) throws Exception {
+    Ended pulled = run(List.of("bash", "-c", "docker image exists $0 || docker pull -q $0", image));
+    return pulled.exit() == 0 ? "" : pulled.text().strip();
   }
 
   /** Starts a container that lives as long as the process. */

@@ -2,6 +2,7 @@ package io.siterecovery.tests.released;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.siterecovery.model.Release;
 import io.siterecovery.tests.architecture.WithoutTests;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -115,7 +116,10 @@ final class JavaSurface {
   /** Compilers copy the values of constants into the code that uses them. */
   private static String constant(Field field) {
     boolean isCopied = field.getType().isPrimitive() || field.getType() == String.class;
-    if (!isCopied || !Modifier.isStatic(field.getModifiers())) {
+    // The version is read at run time, and differs in each release.
+    if (!isCopied
+        || !Modifier.isStatic(field.getModifiers())
+        || field.getDeclaringClass() == Release.class) {
       return "";
     }
     try {
