@@ -4,7 +4,9 @@ import io.siterecovery.events.EventCodec;
 import io.siterecovery.events.EventHeaders;
 import io.siterecovery.events.Topics;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
@@ -40,7 +42,8 @@ final class SiteTopic implements AutoCloseable {
   private static final int DELIVERY_TIMEOUT_MILLIS = 2000;
   private static final int REQUEST_TIMEOUT_MILLIS = 1500;
   private static final long BUFFER_BYTES = 2 << 20;
-  private static final Duration LET_IN_WITHIN = Duration.ofSeconds(3);
+  private static final Duration FIRST_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration MAX_PATIENCE = Duration.ofSeconds(24);
   private static final Duration TRIED_APART = Duration.ofSeconds(1);
 
   private final String topic;
@@ -50,6 +53,7 @@ final class SiteTopic implements AutoCloseable {
 
   private long failedNanos;
   private long openedNanos;
+  private Duration patience = FIRST_PATIENCE;
 
   /** Whether the producer has sent a record to the brokers. */
   private boolean sentAny;
@@ -119,6 +123,7 @@ final class SiteTopic implements AutoCloseable {
     if (producer != null && isStuck(producer)) {
       producer.close(Duration.ZERO);
       producer = null;
+      patience = longer(patience);
     }
     if (producer != null) {
       return producer;
@@ -144,7 +149,7 @@ final class SiteTopic implements AutoCloseable {
    * nothing, so none of its records can arrive after those of its replacement.
    */
   private boolean isStuck(KafkaProducer<String, byte[]> open) {
-    if (sentAny || System.nanoTime() - openedNanos < LET_IN_WITHIN.toNanos()) {
+    if (sentAny || System.nanoTime() - openedNanos < patience.toNanos()) {
       return false;
     }
     sentAny =
@@ -152,6 +157,15 @@ final class SiteTopic implements AutoCloseable {
             .filter(metric -> metric.getKey().name().equals("record-send-total"))
             .anyMatch(metric -> !Double.valueOf(0).equals(metric.getValue().metricValue()));
     return !sentAny;
+  }
+
+  /**
+   * A busy node or broker may need longer for TLS and SCRAM than the first producer was given. With
+   * a fixed limit, the agents of a site would log in again and again, and keep the broker too busy
+   * for any of them.
+   */
+  private static Duration longer(Duration patience) {
+    return Collections.min(List.of(patience.multipliedBy(2), MAX_PATIENCE));
   }
 
   private static OptionalLong offset(@Nullable RecordMetadata metadata) {
