@@ -40,7 +40,7 @@ record Demonstration(
     Outcome outcome =
         new FailoverWatch(plan.move(), sightings, progress)
             .follow(world.processes().deadline(FAILOVER_END.plus(options.longestDelay())));
-    new Summary(plan, page, world.processes().onboardingApi(), options, state, progress)
+    new Summary(plan, page, PgctlSetup.write(world, state), options, state, progress)
         .print(outcome);
     return outcome.completed();
   }

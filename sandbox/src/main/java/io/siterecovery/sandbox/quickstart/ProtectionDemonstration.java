@@ -48,6 +48,7 @@ record ProtectionDemonstration(
         "the web-server guest made %d writes; %s",
         writes, lost.isEmpty() ? "no writes were lost" : "LOST: " + lost);
     page.describe(progress);
+    PgctlSetup.write(world, state).describe(progress, "status");
     commands();
     return hasMoved && lost.isEmpty();
   }

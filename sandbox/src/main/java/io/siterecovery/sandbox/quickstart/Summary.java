@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 record Summary(
     Plan plan,
     WebPage page,
-    String onboardingApi,
+    PgctlSetup pgctl,
     QuickstartOptions options,
     StateFolder state,
     ProgressPrinter progress) {
@@ -49,46 +49,19 @@ record Summary(
   }
 
   private void nextSteps() {
-    configurePgctl();
     // For docs/run-a-plan.md.
     example("shop-groups.yaml");
     example("shop-plan.yaml");
     Group group = plan.move().group();
-    Path bin =
-        StateFolder.shown(Path.of(System.getProperty("site-recovery.home", "")).resolve("bin"));
     progress.line("");
     page.describe(progress);
-    progress.line("  pgctl        in another terminal, run: . %s", state.shown("env"));
-    progress.line("                 pgctl status");
-    progress.line("                 pgctl failback %s -n %s", group.name(), group.namespace());
-    progress.line("                 pgctl list unprotected");
-    progress.line("  tutorial     %s", bin.resolveSibling("docs/tutorial.md"));
-    state.write(
-        "env",
-        "export PATH=%s:$PATH PGCTL_HOME=%s KUBECONFIG=%s\n"
-            .formatted(
-                quoted(bin),
-                quoted(state.resolve("pgctl")),
-                quoted(state.resolve("cluster3.kubeconfig"))));
-  }
-
-  /** The configuration is in the state folder, so the user's own is left alone. */
-  private void configurePgctl() {
-    StringBuilder config = new StringBuilder("ONBOARDING_SERVER=" + onboardingApi + "\n");
-    for (Role role : Role.values()) {
-      config.append("%s_CLUSTER=%s\n".formatted(role.name(), role.cluster()));
-      String name = role.cluster() + ".kubeconfig";
-      try {
-        state.write("pgctl/" + name, Files.readString(state.resolve(name)));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    state.write("pgctl/config", config.toString());
-  }
-
-  private static String quoted(Path path) {
-    return "'" + path.toAbsolutePath().toString().replace("'", "'\\''") + "'";
+    pgctl.describe(
+        progress,
+        "status",
+        "failback %s -n %s".formatted(group.name(), group.namespace()),
+        "list unprotected");
+    progress.line(
+        "  tutorial     %s", StateFolder.shown(PgctlSetup.project().resolve("docs/tutorial.md")));
   }
 
   private void example(String name) {
