@@ -27,8 +27,8 @@
           - --output=jsonpath={.status}
       register: zone
       until: status.phase | default('') == 'Active' and verdicts | length == 2 and silent | length == 0
-      retries: "{{ (wait_seconds | int / 3) | int }}"
-      delay: 3
+      retries: "{{ (wait_seconds | int / 5) | int }}"
+      delay: 5
       changed_when: false
       ignore_errors: true
       no_log: true

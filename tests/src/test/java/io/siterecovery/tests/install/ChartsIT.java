@@ -226,8 +226,8 @@ class ChartsIT {
     try (MappingIterator<JsonNode> all =
         new YAMLMapper().readerFor(JsonNode.class).readValues(rules)) {
       assertThat(all.readAll())
-          .map(object -> object.at("/spec/groups/1/rules/0/alert").asText())
-          .contains("SiteRecoveryTest");
+          .flatMap(object -> object.at("/spec/groups").findValuesAsText("alert"))
+          .contains("SiteRecoveryTest", "SiteRecoverySiteDown");
     }
   }
 

@@ -22,8 +22,10 @@ final class HelmCli {
     }
   }
 
-  /** Only detects a hang. A playbook takes up to ten minutes while other tests share the cores. */
-  private static final long TIMEOUT_SECONDS = 1_200;
+  /**
+   * Only detects a hang. A playbook takes up to twenty minutes while other tests share the cores.
+   */
+  private static final long TIMEOUT_SECONDS = 2_400;
 
   private final Path helm;
   private final Path home;

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 final class PodFiles implements ResourceEventHandler<Secret> {
 
   /** A deadline for failures only. Node agents wait for their Secret during most of a playbook. */
-  private static final long TIMEOUT_MINUTES = 20;
+  private static final long TIMEOUT_MINUTES = 40;
 
   private final KubernetesClient client;
   private final Path dir;
