@@ -48,11 +48,15 @@ class SiteAddressTest {
 
   @Test
   void a_node_port_is_advertised_on_the_brokers_node_and_certified_on_all() {
-    String node =
-        "status: {addresses: [{type: Hostname, address: n}, {type: InternalIP, address: 10.0.0.%d}]}";
+
     List<Node> nodes =
         IntStream.rangeClosed(1, 7)
-            .mapToObj(number -> YAML.unmarshal(node.formatted(number), Node.class))
+            .mapToObj(
+                number ->
+                    YAML.unmarshal(
+                        "status: {addresses: [{type: Hostname, address: n}, {type: InternalIP, address: 10.0.0.%d}]}"
+                            .formatted(number),
+                        Node.class))
             .toList();
     SiteAddress address =
         SiteAddress.ofNodePort(service("{port: 9094, nodePort: 30001}", "{}"), nodes, "10.0.0.7");

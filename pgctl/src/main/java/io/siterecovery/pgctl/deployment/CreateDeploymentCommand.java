@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -140,33 +139,37 @@ final class CreateDeploymentCommand implements Callable<Integer> {
   }
 
   private int awaitActive(Terminal terminal, String deployment, List<SiteAgents> agents) {
-    AtomicReference<String> phase = new AtomicReference<>("");
+    String phase;
     try (ProgressPrinter printer = new ProgressPrinter(terminal, "Provisioning")) {
-      var _ =
-          Poll.until(
-              Duration.ofSeconds(timeout),
-              () -> {
-                JsonNode now = onboarding.api().get(Onboarding.of(deployment));
-                phase.set(now.path("phase").asText());
-                printer.update(phase.get() + ": " + now.path("message").asText());
-                if (phase.get().equals("Active") || phase.get().equals("Failed")) {
-                  return Optional.of(now);
-                }
-                agents.forEach(site -> site.installation().failIfAnImageIsMissing());
-                return Optional.empty();
-              });
+      phase =
+          Poll.until(Duration.ofSeconds(timeout), () -> finalPhase(deployment, agents, printer))
+              .orElseGet(
+                  () -> onboarding.api().get(Onboarding.of(deployment)).path("phase").asText());
     }
-    if (phase.get().equals("Active")) {
+    if (phase.equals("Active")) {
       terminal.success("The deployment is active. You can now create protection groups");
       return 0;
     }
-    terminal.failure("The deployment did not become active: its phase is " + phase.get());
+    terminal.failure("The deployment did not become active: its phase is " + phase);
     List<SiteAgents> silent = agents.isEmpty() ? agents : silent(deployment, agents);
     silent.forEach(site -> terminal.println("  " + site.adviceOnSilence()));
     if (silent.isEmpty()) {
       terminal.println("  Find the cause:  pgctl deployment preflight " + deployment);
     }
     return ExitCodes.FAILED;
+  }
+
+  /** Reports the progress, and returns the phase once it no longer changes by itself. */
+  private Optional<String> finalPhase(
+      String deployment, List<SiteAgents> agents, ProgressPrinter printer) {
+    JsonNode now = onboarding.api().get(Onboarding.of(deployment));
+    String phase = now.path("phase").asText();
+    printer.update(phase + ": " + now.path("message").asText());
+    if (phase.equals("Active") || phase.equals("Failed")) {
+      return Optional.of(phase);
+    }
+    agents.forEach(site -> site.installation().failIfAnImageIsMissing());
+    return Optional.empty();
   }
 
   private List<SiteAgents> silent(String deployment, List<SiteAgents> agents) {

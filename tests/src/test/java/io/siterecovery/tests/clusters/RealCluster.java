@@ -42,16 +42,6 @@ public final class RealCluster implements TestCluster {
           + "clusterrole-aggregation,resourcequota,persistentvolume-binder,"
           + "pvc-protection,pv-protection";
 
-  /** The API server reaches pods through a proxy, as on managed clusters. */
-  private static final String EGRESS =
-      """
-      apiVersion: apiserver.k8s.io/v1beta1
-      kind: EgressSelectorConfiguration
-      egressSelections:
-        - name: cluster
-          connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: "%s"}}}
-      """;
-
   private final Path programs;
   private final String name;
   private final Path dir;
@@ -74,7 +64,17 @@ public final class RealCluster implements TestCluster {
     Files.writeString(dir.resolve("server.crt"), server.certificatePem());
     Files.writeString(dir.resolve("server.key"), server.keyPem());
     Files.writeString(dir.resolve("audit.yaml"), AuditLog.POLICY);
-    Files.writeString(dir.resolve("egress.yaml"), EGRESS.formatted(podNetwork()));
+    // The API server reaches pods through a proxy, as on managed clusters.
+    Files.writeString(
+        dir.resolve("egress.yaml"),
+        """
+        apiVersion: apiserver.k8s.io/v1beta1
+        kind: EgressSelectorConfiguration
+        egressSelections:
+          - name: cluster
+            connection: {proxyProtocol: HTTPConnect, transport: {uds: {udsName: "%s"}}}
+        """
+            .formatted(podNetwork()));
     Files.writeString(dir.resolve("controllers.kubeconfig"), administrator("controllers"));
   }
 

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -187,8 +188,8 @@ class InstallationIT {
     PrintedCommands preparing = PrintedCommands.of("docs/kafka.md");
     in.quorum.type(preparing.startingWith("kubectl create namespace").getFirst());
     for (String secret : preparing.startingWith("kubectl -n site-recovery create secret")) {
-      in.quorum.type(
-          secret.replace("…", kafka.users().get(secret.replaceFirst(".*user=(\\S+).*", "$1"))));
+      String user = secret.replaceFirst(".*user=(\\S+).*", "$1");
+      in.quorum.type(secret.replace("…", Objects.requireNonNull(kafka.users().get(user))));
     }
     String settings = SETTINGS.replace("}}}", "}, \"tenantManager\": {\"kafkaReplication\": 1}}}");
     in.quorum.type(
