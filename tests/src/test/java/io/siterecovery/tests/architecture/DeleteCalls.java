@@ -39,16 +39,16 @@ final class DeleteCalls {
   private static final String DELETING_LIBRARY_MEMBER =
       ".*\\.(delete([A-Z]\\w*)?|DELETE|evict|alterClientQuotas|\\w+Deletion\\.<init>)";
 
-  /** Local files, and the routes that our own servers offer. */
+  /** Local files, the routes that our own servers offer, and the name of a right in Kafka. */
   private static final Set<String> HARMLESS_LIBRARIES =
-      Set.of("java.nio.file.Files", "io.vertx.ext.web.Router");
+      Set.of(
+          "java.nio.file.Files",
+          "io.vertx.ext.web.Router",
+          "org.apache.kafka.common.acl.AclOperation");
 
-  /**
-   * Here DELETE is in an admission rule, an ACL, a route that Site Manager offers, or a LINSTOR
-   * flag.
-   */
+  /** Here DELETE is in an admission rule, a route that Site Manager offers, or a LINSTOR flag. */
   private static final String NOT_A_REQUEST =
-      "FencePolicy\\..*|PlatformUser\\..*|DeploymentRoute\\..*|LinstorApi\\.replica";
+      "FencePolicy\\..*|DeploymentRoute\\..*|LinstorApi\\.replica";
 
   /** The DRBD Operator's core returns this step, and its Controller deletes what the step names. */
   private static final String OPERATOR_STEP = "ClusterStep$Delete.<init>";
