@@ -62,6 +62,13 @@ public final class RescueRules {
   private final Map<Machine, String> reported = new HashMap<>();
   private final Map<Group, List<String>> edits = new HashMap<>();
   private final Map<Group, Boolean> dryRunPassed = new HashMap<>();
+
+  /**
+   * The UID of the Failover that held each group's lock when its last dry run ended; empty if none
+   * did.
+   */
+  private final Map<Group, String> lockedAtDryRun = new HashMap<>();
+
   private String target = "";
   private long began;
   private boolean wasCalm;
@@ -189,13 +196,23 @@ public final class RescueRules {
 
   private void ended(Group group, Stored failover) {
     boolean failed = failover.text("status", "state").equals("Failed");
+    String holder =
+        truth.ownership(group).flatMap(Ownership::lock).map(lock -> lock.uid()).orElse("");
     if (failover.at("spec", "dryRun").asBoolean()) {
       dryRunPassed.put(group, !failed);
+      lockedAtDryRun.put(group, holder);
       return;
     }
     boolean promised = dryRunPassed.getOrDefault(group, false);
     dryRunPassed.remove(group);
-    if (failed && promised) {
+    // A dry run reserves nothing, so it cannot know that another user's Failover takes the lock
+    // afterwards.
+    boolean overtaken =
+        failover.text("status", "operation", "refusalReason").equals("LockHeld")
+            && !holder.isEmpty()
+            && !holder.equals(failover.uid())
+            && !holder.equals(lockedAtDryRun.get(group));
+    if (failed && promised && !overtaken) {
       found.accept(
           "DryRunPredictsResult",
           "the dry run passed, but %s failed: %s"
