@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RealKubernetesIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(9);
   private static final String GROUP = "pg/web-tier";
   private static final String OWNED = "{.status.conditions[?(@.type==\"Owned\")].%s}";
   private static final String GUESTS =

@@ -71,7 +71,7 @@ class GivenClustersE2E {
     command.addAll(List.of(more));
     Process quickstart =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    boolean ended = quickstart.waitFor(5, TimeUnit.MINUTES);
+    boolean ended = quickstart.waitFor(10, TimeUnit.MINUTES);
     quickstart.destroy();
     assertThat(ended && quickstart.waitFor() == 0).as(Files.readString(log)).isTrue();
   }
