@@ -159,7 +159,7 @@ final class CreateDeploymentCommand implements Callable<Integer> {
     return ExitCodes.FAILED;
   }
 
-  /** Reports the progress, and returns the phase once it no longer changes by itself. */
+  /** Reports the progress, and returns the phase once it is Active or Failed. */
   private Optional<String> finalPhase(
       String deployment, List<SiteAgents> agents, ProgressPrinter printer) {
     JsonNode now = onboarding.api().get(Onboarding.of(deployment));
