@@ -308,7 +308,11 @@ final class Replications {
         disk.pv().or(() -> copyOfVolume(disk, sites)).map(PersistentVolumeFact::volumeHandle);
     if (handle.isEmpty()) {
       String fault =
-          disk.pvc().isEmpty() ? "its PVC does not exist" : "its PVC is not bound to a volume";
+          disk.pvc().isEmpty()
+              ? "its PVC does not exist"
+              : volumeName(disk)
+                  .map(name -> "its PV " + name + " is missing, or is not a DRBD volume")
+                  .orElse("its PVC is not bound to a volume");
       return new GroupVolume(member.name(), disk.claim(), Optional.empty(), 0, fault);
     }
     VolumeHandle volume = VolumeHandle.of(handle.get());

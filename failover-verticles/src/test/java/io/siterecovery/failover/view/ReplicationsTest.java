@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
@@ -32,6 +33,7 @@ import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
@@ -216,6 +218,17 @@ class ReplicationsTest {
             });
   }
 
+  @Test
+  void a_pvc_that_is_bound_to_a_local_volume_is_not_called_unbound() {
+    PersistentVolumeClaimFact bound =
+        new PersistentVolumeClaimFact(META, "local", "local-db", "Bound", null, null, null);
+    Site source = site(SOURCE, Optional.of(bound), Optional.empty());
+
+    assertThat(replication(source).volumes())
+        .extracting(GroupVolume::fault)
+        .contains("its PV local-db is missing, or is not a DRBD volume");
+  }
+
   private static Peer tieBreaker() {
     PeerVolume none =
         new PeerVolume(
@@ -269,15 +282,15 @@ class ReplicationsTest {
   private static Site site(ClusterId cluster) {
     PersistentVolumeFact volume =
         new PersistentVolumeFact(META, "linstor", RESOURCE, "ns", "disk", "Bound", null);
+    return site(cluster, Optional.empty(), Optional.of(volume));
+  }
+
+  private static Site site(
+      ClusterId cluster,
+      Optional<PersistentVolumeClaimFact> claim,
+      Optional<PersistentVolumeFact> volume) {
     Disk disk =
-        new Disk(
-            "disk",
-            Optional.empty(),
-            Optional.of(volume),
-            Optional.empty(),
-            Map.of(),
-            Optional.empty(),
-            false);
+        new Disk("disk", claim, volume, Optional.empty(), Map.of(), Optional.empty(), false);
     Member vm =
         new Member(
             "vm", Optional.empty(), Optional.empty(), List.of(), List.of(disk), Optional.empty());

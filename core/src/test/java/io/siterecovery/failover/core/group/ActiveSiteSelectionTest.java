@@ -166,6 +166,20 @@ class ActiveSiteSelectionTest extends GroupScene {
   }
 
   @Test
+  void the_refusal_of_a_disk_on_other_storage_says_how_to_move_it() {
+    ownership = Optional.of(Ownership.unclaimed());
+    source.provisioner = "topolvm.io";
+    replication = replication(sourceReport());
+    source.up();
+
+    assertThat(condition(statuses().getFirst(), "ValidationFailed").message())
+        .isEqualTo(
+            "PVC vm-disk for VM vm: Storage class linstor has provisioner topolvm.io,"
+                + " linstor.csi.linbit.com required for geo-replication. To fix this, move the disk"
+                + " to a replicated storage class (see docs/existing-vms.md)");
+  }
+
+  @Test
   void another_instances_group_is_taken_before_anything_is_done_and_only_then() {
     settled();
     ownership = Optional.of(AT_SOURCE.takenBy("them"));

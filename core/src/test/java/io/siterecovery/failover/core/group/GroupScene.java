@@ -227,6 +227,7 @@ public abstract class GroupScene {
     @Nullable Boolean sharedFiles;
     @Nullable String stateOf;
     String volumePhase = "Bound";
+    String provisioner = "linstor.csi.linbit.com";
     String placementCount = "";
     @Nullable String printableStatus;
     @Nullable String runStrategy;
@@ -419,7 +420,7 @@ public abstract class GroupScene {
           Optional.of(
               new StorageClassFact(
                   meta("sc", Map.of()),
-                  "linstor.csi.linbit.com",
+                  provisioner,
                   Map.of(
                       "linstor.csi.linbit.com/PlacementCount",
                       placementCount.isEmpty() ? GroupScene.this.placementCount : placementCount,

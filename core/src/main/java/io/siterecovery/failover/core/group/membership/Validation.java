@@ -34,6 +34,9 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
           ResourceKind.RESOURCE_CLAIM.qualified(),
           ResourceKind.RESOURCE_CLAIM_TEMPLATE.qualified());
 
+  private static final String MOVE =
+      "move the disk to a replicated storage class (see docs/existing-vms.md)";
+
   /** Both lists quote fields of VMs, which may contain line breaks. */
   public Validation {
     faults = faults.stream().map(UserText::line).toList();
@@ -262,6 +265,9 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     if (replicated.include(member, disk)) {
       ofClass.forEach(
           fault -> warnings.add(fault + ". The disk is nevertheless replicated by DRBD"));
+    } else if (!ofClass.isEmpty() && isOfOtherStorage(disk)) {
+      // This is the first refusal that most users see, and refusals do not show warnings.
+      faults.add(ofClass.getFirst() + ". To fix this, " + MOVE);
     } else {
       faults.addAll(ofClass);
       if (!ofClass.isEmpty()) {
@@ -270,11 +276,22 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     }
   }
 
+  private static boolean isOfOtherStorage(Disk disk) {
+    return !holdsState(disk)
+        && disk.storageClass()
+            .filter(its -> !its.provisioner().equals(ReplicaPlacement.PROVISIONER))
+            .isPresent();
+  }
+
+  private static boolean holdsState(Disk disk) {
+    return disk.pvc().map(PersistentVolumeClaimFact::stateOf).isPresent();
+  }
+
   private static String remedy(Disk disk) {
-    return disk.pvc().map(PersistentVolumeClaimFact::stateOf).isPresent()
+    return holdsState(disk)
         ? "holds the VM's TPM, EFI or changed block tracking state; set vmStateStorageClass in the KubeVirt"
             + " configuration to a replicated storage class and let KubeVirt recreate the PVC"
-        : "move the disk to a replicated storage class (see docs/existing-vms.md), or add a replica at the other site";
+        : MOVE + ", or add a replica at the other site";
   }
 
   private static void classReplicates(
