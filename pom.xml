@@ -65,7 +65,7 @@
     <google-java-format.version>1.30.0</google-java-format.version>
 
     <!-- The tests of `mvn verify`, as JUnit tag expressions. tests/README.md describes the tags. -->
-    <any.shard>shard-1 | shard-2 | shard-3 | shard-4</any.shard>
+    <any.shard>shard-1 | shard-2 | shard-3 | shard-4 | shard-5</any.shard>
     <unit.tests>none()</unit.tests>
     <integration.tests>essential &amp; !campaign &amp; !(${any.shard})</integration.tests>
     <skipTests>false</skipTests>
@@ -303,8 +303,8 @@
                   <rules>
                     <requireProperty>
                       <property>shard</property>
-                      <regex>[1-4]</regex>
-                      <regexMessage>-Dshard must be 1, 2, 3 or 4. To run all shards, use -Pfull.</regexMessage>
+                      <regex>[1-5]</regex>
+                      <regexMessage>-Dshard must be 1, 2, 3, 4 or 5. To run all shards, use -Pfull.</regexMessage>
                     </requireProperty>
                   </rules>
                 </configuration>

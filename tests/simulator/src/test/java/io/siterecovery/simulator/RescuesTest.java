@@ -28,7 +28,7 @@ class RescuesTest {
   }
 
   @Test
-  @Tag("shard-1")
+  @Tag("shard-5")
   void all_faults_of_rescues_and_of_the_control_plane_in_300_schedules() {
     run(300, FaultKind.mixed());
   }

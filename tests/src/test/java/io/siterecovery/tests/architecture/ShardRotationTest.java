@@ -26,26 +26,26 @@ class ShardRotationTest {
   }
 
   @Test
-  void four_builds_run_all_shards_even_if_each_covers_four_commits() throws Exception {
+  void five_builds_run_all_shards_even_if_each_covers_five_commits() throws Exception {
     List<String> shards = new ArrayList<>();
-    for (int build = 0; build < 5; build++) {
+    for (int build = 0; build < 6; build++) {
       shards.add(run(SCRIPT));
       run(SCRIPT, "passed", shards.getLast());
-      commit(4);
+      commit(5);
     }
 
-    assertThat(shards).containsExactly("2", "3", "4", "1", "2");
+    assertThat(shards).containsExactly("2", "3", "4", "5", "1", "2");
   }
 
   @Test
   void new_machines_rotate_with_each_commit() throws Exception {
     List<String> shards = new ArrayList<>();
-    for (int build = 0; build < 4; build++) {
+    for (int build = 0; build < 5; build++) {
       shards.add(run(SCRIPT));
       commit(1);
     }
 
-    assertThat(shards).containsExactly("2", "3", "4", "1");
+    assertThat(shards).containsExactly("2", "3", "4", "5", "1");
   }
 
   @Test

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +23,10 @@ class TiersTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"(.*)\"\\)");
   private static final Pattern CLASS_TAG = Pattern.compile("(?m)^@(Tag|Suite)\\b");
-  private static final Set<String> TAGS =
-      Set.of("essential", "critical", "shard-1", "shard-2", "shard-3", "shard-4", "campaign");
+  private static final List<String> SHARDS =
+      List.of("shard-1", "shard-2", "shard-3", "shard-4", "shard-5");
+  private static final List<String> TAGS =
+      Stream.concat(Stream.of("essential", "critical", "campaign"), SHARDS.stream()).toList();
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -47,7 +48,7 @@ class TiersTest {
             .toList();
 
     assertThat(tags(type)).as(risk).containsExactly("critical");
-    for (String shard : List.of("shard-1", "shard-2", "shard-3", "shard-4")) {
+    for (String shard : SHARDS) {
       assertThat(methods)
           .as("%s in %s", risk, shard)
           .map(TiersTest::tags)

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.siterecovery.tests.Quickstarts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * primary site.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("shard-1")
+@Tag("shard-5")
 class RealKubernetesIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -73,12 +73,14 @@ class RealKubernetesIT {
   }
 
   @AfterAll
-  static void stop() {
-    for (Process process : quickstart) {
-      process.destroy();
-      process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+  static void stop() throws InterruptedException {
+    try {
+      for (Process process : quickstart) {
+        Quickstarts.stop(process);
+      }
+    } finally {
+      clusters.forEach(RealCluster::close);
     }
-    clusters.forEach(RealCluster::close);
   }
 
   @Test

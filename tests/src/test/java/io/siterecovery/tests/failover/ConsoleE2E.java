@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.siterecovery.tests.Quickstarts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,8 +92,7 @@ class ConsoleE2E {
               "SANDBOX", HOME.resolve("bin/sandbox").toString()),
           steps.split(" "));
     } finally {
-      quickstart.destroy();
-      quickstart.waitFor(1, TimeUnit.MINUTES);
+      Quickstarts.stop(quickstart);
     }
   }
 }

@@ -3,18 +3,18 @@ package io.siterecovery.tests.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.siterecovery.tests.Quickstarts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tutorial and the example plan, as printed, on the real quickstart. */
-@Tag("shard-4")
+@Tag("shard-5")
 class DrillE2E {
 
   @TempDir Path dir;
@@ -63,8 +63,7 @@ class DrillE2E {
           .doesNotContain("drbdadm", "awaiting confirmation");
       theExamplePlanRunsAndItsReportMatchesTheEvent(state);
     } finally {
-      quickstart.destroy();
-      assertThat(quickstart.waitFor(1, TimeUnit.MINUTES)).isTrue();
+      Quickstarts.stop(quickstart);
     }
   }
 

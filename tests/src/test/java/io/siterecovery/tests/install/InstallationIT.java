@@ -77,6 +77,7 @@ class InstallationIT {
   @Test
   @Tag("shard-1")
   @Tag("shard-3")
+  @Tag("shard-4")
   void from_the_images_to_the_first_failover_an_upgrade_and_the_end() throws Exception {
     String output = in.quorum.type(playbook() + SETTINGS);
     System.out.println(output);
@@ -102,7 +103,7 @@ class InstallationIT {
   }
 
   @Test
-  @Tag("shard-4")
+  @Tag("shard-5")
   void after_the_end_a_backup_is_restored_and_all_is_installed_again() throws Exception {
     String check = playbook() + SETTINGS + " --check --diff";
     List<Long> before = in.writesOfTheUser();
@@ -168,7 +169,7 @@ class InstallationIT {
     in.assertThatRbacRefusedNothing();
   }
 
-  /** Builds the last release from Git, which takes too long for every fourth build. */
+  /** Builds the last release from Git, which takes too long for every fifth build. */
   @Test
   @Tag("campaign")
   void an_upgrade_of_the_last_release_keeps_its_kafka_and_a_wrong_registry_harms_nothing()

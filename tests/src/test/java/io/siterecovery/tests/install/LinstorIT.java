@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dpiraeus.crds=FILE}, real API servers validate the manifests against those CRDs.
  */
 @Stepwise
-@Tag("shard-4")
+@Tag("shard-5")
 class LinstorIT {
 
   private static final String PAGE = "docs/linstor.md";
