@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An administrator copies a rotated credential to the site and does nothing else. */
+/** The agent's login to Kafka, with the credential in files as a mounted Secret has it. */
 @Tag("shard-4")
 class AgentLoginIT {
 
@@ -38,56 +38,79 @@ class AgentLoginIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path dir;
+  @TempDir private Path login;
 
   @Test
   void an_agent_reports_again_after_its_user_was_replaced() throws Exception {
-    Path login = Files.createDirectory(dir.resolve("login"));
-    try (TestKafka kafka = TestKafka.start(dir.resolve("kafka"));
+    try (TestKafka kafka = startKafka();
         DrbdWorld world = DrbdWorld.start()) {
-      kafka.createTopic(TOPIC, true, 1);
-      for (String user : List.of("first", "second")) {
-        kafka.createUser(user, "of-" + user);
-        kafka.allow(
-            user,
-            new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL),
-            AclOperation.READ,
-            AclOperation.WRITE);
-      }
-      store(login, "bootstrap.servers", kafka.bootstrap());
-      store(login, "security.protocol", "SASL_PLAINTEXT");
-      replace(login, "first");
-      world.addNode("site", NODE);
-      world.addNode("site", "bravo");
-      world
-          .resources()
-          .create("r0", 64L << 20, List.of(NODE, "bravo"), new Options(Protocol.C, Quorum.OFF));
-      Path tools = Files.createDirectory(dir.resolve("tools"));
-      Process agent =
-          Jvm.start(
-              dir.resolve("agent.log"),
-              Map.of(
-                  "NODE_NAME",
-                  NODE,
-                  "CLUSTER_NAME",
-                  SiteReader.CLUSTER,
-                  "SITE_ID",
-                  SITE,
-                  "KAFKA_LOGIN_DIR",
-                  login.toString(),
-                  "DRBDSETUP",
-                  String.join(" ", world.drbdsetupCommand(NODE, tools))),
-              AgentMain.class,
-              List.of("run"));
+      Process agent = startAgent(world, kafka.bootstrap());
       try (SiteReader view = new SiteReader(kafka.adminProperties(), SITE)) {
         await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isPresent());
         takeRights(kafka, "first");
         await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isEmpty());
-        replace(login, "second");
+        logInAs("second");
         await().atMost(TIMEOUT).until(() -> view.counting(NODE, "r0").isPresent());
       } finally {
         agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
       }
     }
+  }
+
+  /** A login takes five round trips, and the agent gives its first one three seconds. */
+  @Test
+  void an_agent_reports_although_each_login_is_slow() throws Exception {
+    try (TestKafka kafka = startKafka();
+        SlowLink link = new SlowLink(kafka.bootstrap(), Duration.ofMillis(900));
+        DrbdWorld world = DrbdWorld.start()) {
+      Process agent = startAgent(world, link.address());
+      try (SiteReader view = new SiteReader(kafka.adminProperties(), SITE)) {
+        await().atMost(TIMEOUT.multipliedBy(3)).until(() -> view.counting(NODE, "r0").isPresent());
+      } finally {
+        agent.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+      }
+    }
+  }
+
+  private TestKafka startKafka() throws Exception {
+    TestKafka kafka = TestKafka.start(dir.resolve("kafka"));
+    kafka.createTopic(TOPIC, true, 1);
+    for (String user : List.of("first", "second")) {
+      kafka.createUser(user, "of-" + user);
+      kafka.allow(
+          user,
+          new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL),
+          AclOperation.READ,
+          AclOperation.WRITE);
+    }
+    return kafka;
+  }
+
+  private Process startAgent(DrbdWorld world, String bootstrap) throws Exception {
+    store("bootstrap.servers", bootstrap);
+    store("security.protocol", "SASL_PLAINTEXT");
+    logInAs("first");
+    world.addNode("site", NODE);
+    world.addNode("site", "bravo");
+    world
+        .resources()
+        .create("r0", 64L << 20, List.of(NODE, "bravo"), new Options(Protocol.C, Quorum.OFF));
+    Path tools = Files.createDirectory(dir.resolve("tools"));
+    return Jvm.start(
+        dir.resolve("agent.log"),
+        Map.of(
+            "NODE_NAME",
+            NODE,
+            "CLUSTER_NAME",
+            SiteReader.CLUSTER,
+            "SITE_ID",
+            SITE,
+            "KAFKA_LOGIN_DIR",
+            login.toString(),
+            "DRBDSETUP",
+            String.join(" ", world.drbdsetupCommand(NODE, tools))),
+        AgentMain.class,
+        List.of("run"));
   }
 
   private static void takeRights(TestKafka kafka, String user) throws Exception {
@@ -99,12 +122,12 @@ class AgentLoginIT {
     kafka.admin().deleteAcls(List.of(all)).all().get(20, TimeUnit.SECONDS);
   }
 
-  private static void replace(Path login, String user) throws IOException {
-    store(login, "user", user);
-    store(login, "password", "of-" + user);
+  private void logInAs(String user) throws IOException {
+    store("user", user);
+    store("password", "of-" + user);
   }
 
-  private static void store(Path login, String entry, String value) throws IOException {
+  private void store(String entry, String value) throws IOException {
     Files.writeString(login.resolve(entry), value);
   }
 }
