@@ -4,6 +4,7 @@ export class ApiError extends Error {
   constructor(
     readonly status: number,
     message: string,
+    readonly reason?: string,
   ) {
     super(message);
   }
@@ -11,6 +12,10 @@ export class ApiError extends Error {
 
 export const hasStatus = (error: unknown, ...statuses: number[]) =>
   error instanceof ApiError && statuses.includes(error.status);
+
+/** Explains HTTP 401 to a user who was logged in. Either Site Manager has no session, or the cluster rejects its token. */
+export const loginNotice = (reason?: string) =>
+  reason === 'NoSession' ? 'Your session has ended. Log in again.' : 'Your token has expired. Log in again.';
 
 /** The user has to log in to a workload cluster first. */
 export const SITE_LOGIN_REQUIRED = 428;
@@ -28,7 +33,7 @@ export async function request<T>(method: string, path: string, body?: object): P
   }
   const value = await response.json().catch(() => ({}));
   if (!response.ok)
-    throw new ApiError(response.status, value.message ?? `The server returned HTTP ${response.status}.`);
+    throw new ApiError(response.status, value.message ?? `The server returned HTTP ${response.status}.`, value.reason);
   return value as T;
 }
 

@@ -1,5 +1,5 @@
 import { MutationCache, QueryCache, QueryClient, useQuery } from '@tanstack/react-query';
-import { ApiError, hasStatus, pathOf, request } from './client';
+import { ApiError, hasStatus, loginNotice, pathOf, request } from './client';
 import type { Deployment, Located, Onboarding, Permission, Session } from './types';
 
 /** How often a view repeats a request for data that the feed does not carry. */
@@ -30,7 +30,7 @@ export const queryClient = new QueryClient({
 
 function endSessionIfRejected(error: unknown) {
   if (error instanceof ApiError && error.status === 401 && queryClient.getQueryData<Login>(SESSION)?.session) {
-    endSession('Your session has ended. Log in again.');
+    endSession(loginNotice(error.reason));
   }
 }
 

@@ -1,4 +1,4 @@
-import { pathOf } from '../api/client';
+import { loginNotice, pathOf } from '../api/client';
 import { isSilent } from '../model/finding';
 import { extended, type History } from '../model/history';
 import { Resources } from '../model/resources';
@@ -197,15 +197,12 @@ export class Connection {
   private async findCause() {
     this.timers.retry = window.setTimeout(this.openIfVisible, RETRY_MS);
     const response = await fetch(`/api/${pathOf(this.deployment)}`).catch(() => undefined);
-    const message: string | undefined = await response?.json().then(
-      (body) => body.message,
-      () => undefined,
-    );
-    if (!response || !message) return;
+    const body: { message?: string; reason?: string } | undefined = await response?.json().catch(() => undefined);
+    if (!response || !body?.message) return;
     if ([400, 401, 403, 404].includes(response.status)) {
       this.end({
         status: response.status,
-        message: response.status === 401 ? 'Your session has ended. Log in again.' : message,
+        message: response.status === 401 ? loginNotice(body.reason) : body.message,
       });
     } else {
       this.heartbeatAt = performance.now();

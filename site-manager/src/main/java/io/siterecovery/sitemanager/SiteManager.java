@@ -199,7 +199,9 @@ final class SiteManager extends VerticleBase {
               context.put(SESSION, session);
               context.next();
             },
-            () -> refuse(context, 401, "log in first"));
+            () ->
+                json(
+                    context, 401, JsonObject.of("message", "log in first", "reason", "NoSession")));
   }
 
   private void whoAmI(RoutingContext context, UserClient calls) {
