@@ -148,6 +148,10 @@ class GroupReportTest extends GroupScene {
     replication = replication(sourceReport());
     assertThat(ready().message())
         .contains("on cluster2, PVC vm-disk for VM vm: Storage class linstor");
+    target.provisioner = "topolvm.io";
+    assertThat(ready().message())
+        .contains("provisioner topolvm.io")
+        .doesNotContain("move the disk");
   }
 
   @Test

@@ -121,7 +121,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     for (Member member : site.members()) {
       member
           .disks()
-          .forEach(disk -> classFits(member, disk, replicated, faults, new ArrayList<>()));
+          .forEach(disk -> classFits(member, disk, replicated, false, faults, new ArrayList<>()));
     }
     return faults.isEmpty()
         ? Optional.empty()
@@ -143,7 +143,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
       if (disk.isLost()) {
         faults.add(where + "is Lost on " + site.cluster() + ": its PV no longer exists");
       }
-      classFits(member, disk, replicated, faults, warnings);
+      classFits(member, disk, replicated, false, faults, warnings);
     }
   }
 
@@ -222,7 +222,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                     + " and start the VM")
                 .formatted(disk.claim(), member.name(), disk.pvc().get().volumeName()));
       }
-      classFits(member, disk, replicated, faults, warnings);
+      classFits(member, disk, replicated, true, faults, warnings);
     }
   }
 
@@ -247,6 +247,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
       Member member,
       Disk disk,
       ReplicatedDisks replicated,
+      boolean isAtActiveSite,
       List<String> faults,
       List<String> warnings) {
     if (disk.pvc().isEmpty() || disk.isOfDrbdOperator()) {
@@ -265,8 +266,9 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     if (replicated.include(member, disk)) {
       ofClass.forEach(
           fault -> warnings.add(fault + ". The disk is nevertheless replicated by DRBD"));
-    } else if (!ofClass.isEmpty() && isOfOtherStorage(disk)) {
-      // This is the first refusal that most users see, and refusals do not show warnings.
+    } else if (isAtActiveSite && !ofClass.isEmpty() && isOfOtherStorage(disk)) {
+      // This is the first refusal that most users see, and refusals do not show warnings. At the
+      // standby site the class is at fault, and moving the disk would not help.
       faults.add(ofClass.getFirst() + ". To fix this, " + MOVE);
     } else {
       faults.addAll(ofClass);
