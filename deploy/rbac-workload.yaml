@@ -67,6 +67,10 @@ rules:
   - apiGroups: [snapshot.kubevirt.io]
     resources: [virtualmachinerestores]
     verbs: [list]
+  # The groups' spec.snapshots. delete: used only on the snapshots of a schedule.
+  - apiGroups: [snapshot.kubevirt.io]
+    resources: [virtualmachinesnapshots]
+    verbs: [get, list, create, delete]
   # Compared with VM sizes before a failover, to check that the VMs will be allowed to start.
   - apiGroups: [""]
     resources: [resourcequotas, limitranges]

@@ -445,6 +445,41 @@ spec:
                 format: int32
                 minimum: 1
                 maximum: 604800
+              snapshots:
+                description: "Schedule for snapshots of the VMs' disks, which pgctl restore can go back to. It requires LINSTOR and a VolumeSnapshotClass."
+                type: object
+                properties:
+                  cron:
+                    description: "Schedule in cron format: minute, hour, day of the month, month and day of the week. For example, 0 3 * * * runs at 03:00 each day. A VM without a scheduled snapshot gets its first one at once."
+                    type: string
+                    maxLength: 120
+                    x-kubernetes-validations:
+                    - rule: "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')"
+                      message: "cron must have five fields: minute, hour, day of the month, month and day of the week; for example 0 3 * * *"
+                  timeZone:
+                    description: "Time zone of the schedule, for example Europe/Berlin."
+                    type: string
+                    pattern: "^[A-Za-z][-+A-Za-z0-9_/]*$"
+                    maxLength: 64
+                    default: UTC
+                  window:
+                    description: "How long after the scheduled time a snapshot may still start, for example 2h. A deployment takes one at a time, and waits for failovers, tests and resyncs."
+                    type: string
+                    minLength: 2
+                    maxLength: 15
+                    default: 2h
+                    x-kubernetes-validations:
+                    - rule: "self.matches('^([0-9]{1,4}h)?([0-9]{1,4}m)?([0-9]{1,4}s)?$')"
+                      message: "window must be a duration such as 2h, 90m or 1h30m"
+                  keep:
+                    description: Number of successful scheduled snapshots to keep for each VM.
+                    type: integer
+                    format: int32
+                    minimum: 1
+                    maximum: 60
+                    default: 7
+                required:
+                - cron
             x-kubernetes-validations:
             - rule: has(self.virtualMachines) || has(self.selector)
               message: spec.virtualMachines or spec.selector is required
@@ -688,6 +723,13 @@ spec:
                       description: Standby site at which the VM could write. Set until the replicas agree again.
                       type: string
                       maxLength: 253
+                    snapshots:
+                      description: "Times of the VM's latest successful scheduled snapshots, newest first. pgctl restore --list shows all snapshots."
+                      type: array
+                      items:
+                        type: string
+                        format: date-time
+                      maxItems: 14
                   required:
                   - name
                   - state
@@ -1048,4 +1090,8 @@ spec:
                   - message
                   - details
                 maxItems: 100
+              lastSnapshot:
+                description: Time of the newest successful scheduled snapshot of any VM in the group.
+                type: string
+                format: date-time
     storage: true

@@ -95,6 +95,14 @@ tests:
       - expr: count by (tenant) (ALERTS{alertname="SiteRecoveryProofOld",alertstate="firing"})
         eval_time: 90m
         exp_samples: [{labels: '{tenant="prod"}', value: 1}]
+  - name: a scheduled snapshot is overdue
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_findings{tenant="prod",severity="Warning",reason="NoRecentSnapshot"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{tenant="prod",alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="SiteRecoveryNoRecentSnapshot"}', value: 1}]
   - name: a site is disconnected, a group has failed, a credential is old, and records are queued
     interval: 1m
     input_series:

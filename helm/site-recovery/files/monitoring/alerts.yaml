@@ -67,6 +67,14 @@ groups:
           summary: "{{ $value }} protection groups in deployment {{ $labels.tenant }} are overdue for a successful test failover."
           description: "The Tested condition shows the last successful test and why none has succeeded since: kubectl describe protectiongroup"
           runbook: docs/runbook.md#no-recent-proof
+      - alert: SiteRecoveryNoRecentSnapshot
+        expr: max by (tenant) (site_recovery_findings{reason="NoRecentSnapshot"}) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Scheduled snapshots in deployment {{ $labels.tenant }} are overdue, have failed, or lack disks."
+          description: "To see the groups and the cause, run: pgctl status"
+          runbook: docs/runbook.md#no-recent-snapshot
       - alert: SiteRecoveryUnprotectedVms
         expr: max by (tenant, reason) (site_recovery_unprotected_vms{reason!="Exempt"}) > 0
         for: 1h

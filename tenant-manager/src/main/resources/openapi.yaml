@@ -248,6 +248,11 @@ components:
         groups: {type: integer, minimum: 0, maximum: 10000}
         virtualMachines: {type: integer, minimum: 0, maximum: 100000}
         failoversAtOnce: {type: integer, minimum: 1, maximum: 10000}
+        snapshotsPerVm:
+          type: integer
+          minimum: 0
+          maximum: 60
+          description: The most scheduled snapshots that a group may keep of each VM. With 0, none are taken, and the existing ones stay.
         eventBytesPerSecond:
           type: integer
           minimum: 1024

@@ -47,6 +47,9 @@ import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.snapshots.PausedWrites;
+import io.siterecovery.failover.snapshots.RestoredReplicas;
+import io.siterecovery.failover.snapshots.ScheduledSnapshots;
 import io.siterecovery.failover.status.FenceCheck;
 import io.siterecovery.failover.status.FenceRepair;
 import io.siterecovery.failover.status.OutageReads;
@@ -178,6 +181,9 @@ public final class TenantWork {
             new TestFailovers(services),
             new ProtectionRequests(services),
             new ScheduledTests(services),
+            new ScheduledSnapshots(services),
+            new PausedWrites(services),
+            new RestoredReplicas(services),
             new InvalidGroupReports(services),
             new RecoveryRuns(services),
             new RecoveryPlans(services),

@@ -38,7 +38,8 @@ public record Granted(
     ReplacedSites replaced,
     Hooks hooks,
     Network network,
-    Optional<String> protocol) {
+    Optional<String> protocol,
+    OptionalInt snapshotsPerVm) {
   /** Without an expected DRBD protocol. */
   public Granted(
       List<AddressRules.Cidr> allowed,
@@ -60,7 +61,8 @@ public record Granted(
         replaced,
         hooks,
         network,
-        Optional.empty());
+        Optional.empty(),
+        OptionalInt.empty());
   }
 
   /**
@@ -234,7 +236,8 @@ public record Granted(
             Optional.ofNullable(values.get(ApiGroups.HOOK_IMAGE))
                 .filter(image -> !image.isBlank())),
         Network.read(values),
-        Optional.ofNullable(values.get(ApiGroups.PROTOCOL)));
+        Optional.ofNullable(values.get(ApiGroups.PROTOCOL)),
+        number(limits, "snapshotsPerVm"));
   }
 
   /** Whether the number of groups or VMs is limited. */

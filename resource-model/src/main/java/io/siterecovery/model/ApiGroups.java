@@ -159,7 +159,7 @@ public final class ApiGroups {
   /** On a DRBDVolume: the VM whose disk it is. */
   public static final String PROTECTED_VM = PREFIX + "protected-vm";
 
-  /** On a scheduled TestFailover: the scheduled time. */
+  /** On a scheduled test or snapshot: the scheduled time. */
   public static final String SCHEDULED_FOR = PREFIX + "scheduled-for";
 
   /** On an object that a RecoveryRun created: uid of the run. */

@@ -25,6 +25,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
   PlanOutcome.class,
   ProtectionGroupSpec.class,
   ProtectionGroupSpec.Member.class,
+  ProtectionGroupSpec.SnapshotSchedule.class,
   ProtectionGroupSpec.TestSchedule.class,
   ProtectionGroupStatus.class,
   ProtectionGroupStatus.DivergedData.class,

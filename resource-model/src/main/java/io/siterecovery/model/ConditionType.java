@@ -34,7 +34,8 @@ public enum ConditionType {
   SYNCED(false),
   TESTED(false),
   TOLERATES_STANDBY_LOSS(false),
-  VALIDATION_FAILED(true);
+  VALIDATION_FAILED(true),
+  SNAPSHOTS_CURRENT(false);
 
   private final boolean fault;
   private final String type = Names.camelCase(this);

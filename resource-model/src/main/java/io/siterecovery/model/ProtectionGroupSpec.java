@@ -105,7 +105,10 @@ public record ProtectionGroupSpec(
                 "Recovery point objective. A critical finding is raised when the standby site has not been known to be in sync for this many seconds.",
             min = 1,
             max = 604_800)
-        @Nullable Integer rpoSeconds) {
+        @Nullable Integer rpoSeconds,
+    @Schema(
+            "Schedule for snapshots of the VMs' disks, which pgctl restore can go back to. It requires LINSTOR and a VolumeSnapshotClass.")
+        @Nullable SnapshotSchedule snapshots) {
 
   public ProtectionGroupSpec {
     virtualMachines = Objects.requireNonNullElse(virtualMachines, List.of());
@@ -139,6 +142,7 @@ public record ProtectionGroupSpec(
         include,
         keepAddresses,
         dns,
+        null,
         null);
   }
 
@@ -162,6 +166,7 @@ public record ProtectionGroupSpec(
         vmPower,
         testSchedule,
         shutdown,
+        null,
         null,
         null,
         null,
@@ -361,6 +366,40 @@ public record ProtectionGroupSpec(
           @Nullable String testNamespace,
       @Schema("Checks to run on the test VMs. See spec.verification of " + "TestFailover.")
           @Nullable Verification verification) {}
+
+  /** When VirtualMachineSnapshots of the group's VMs are taken, and how many are kept. */
+  public record SnapshotSchedule(
+      @Schema(
+              value =
+                  "Schedule in cron format: minute, hour, day of the month, month and day of the week. For example, 0 3 * * * runs at 03:00 each day. A VM without a scheduled snapshot gets its first one at once.",
+              maxLength = 120)
+          @Rule(
+              value = "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')",
+              message =
+                  "cron must have five fields: minute, hour, day of the month, month and day of the week; for example 0 3 * * *")
+          String cron,
+      @Schema(
+              value = "Time zone of the schedule, for example Europe/Berlin.",
+              pattern = "^[A-Za-z][-+A-Za-z0-9_/]*$",
+              maxLength = 64,
+              byDefault = "\"UTC\"")
+          @Nullable String timeZone,
+      @Schema(
+              value =
+                  "How long after the scheduled time a snapshot may still start, for example 2h. A deployment takes one at a time, and waits for failovers, tests and resyncs.",
+              minLength = 2,
+              maxLength = 15,
+              byDefault = "\"2h\"")
+          @Rule(
+              value = Names.TIME_RULE,
+              message = "window must be a duration such as 2h, 90m or 1h30m")
+          @Nullable String window,
+      @Schema(
+              value = "Number of successful scheduled snapshots to keep for each VM.",
+              min = 1,
+              max = 60,
+              byDefault = "7")
+          @Nullable Integer keep) {}
 
   public record ReplicationPolicy(
       @Schema(

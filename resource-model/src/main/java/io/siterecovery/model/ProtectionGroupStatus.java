@@ -75,7 +75,12 @@ public record ProtectionGroupStatus(
             value =
                 "Findings about the group, the most severe first. The ProtectionZone lists those of the whole deployment.",
             maxItems = Finding.MAX_FINDINGS)
-        @Nullable List<Finding> findings) {
+        @Nullable List<Finding> findings,
+    @Schema("Time of the newest successful scheduled snapshot of any VM in the group.")
+        @Nullable Instant lastSnapshot) {
+
+  /** Maximum number of entries in a VM's {@code snapshots}. */
+  public static final int MAX_SNAPSHOTS = 14;
 
   /** Maximum number of entries in {@code pastDataAtRisk}. */
   public static final int MOST_RISKS = 50;
@@ -114,6 +119,7 @@ public record ProtectionGroupStatus(
         lastTest,
         pastDataAtRisk,
         unprotected,
+        null,
         null,
         null);
   }
@@ -269,7 +275,12 @@ public record ProtectionGroupStatus(
               value =
                   "Standby site at which the VM could write. Set until the replicas agree again.",
               maxLength = Names.SUBDOMAIN_LENGTH)
-          @Nullable String ranElsewhereOn) {
+          @Nullable String ranElsewhereOn,
+      @Schema(
+              value =
+                  "Times of the VM's latest successful scheduled snapshots, newest first. pgctl restore --list shows all snapshots.",
+              maxItems = MAX_SNAPSHOTS)
+          @Nullable List<Instant> snapshots) {
 
     public MemberStatus(
         String name,
@@ -277,7 +288,7 @@ public record ProtectionGroupStatus(
         @Nullable String reason,
         @Nullable List<VolumeStatus> volumes,
         @Nullable DivergedData divergence) {
-      this(name, state, reason, volumes, divergence, null, null, null, null);
+      this(name, state, reason, volumes, divergence, null, null, null, null, null);
     }
 
     public MemberStatus(

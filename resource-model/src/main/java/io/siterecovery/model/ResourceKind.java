@@ -34,6 +34,20 @@ public final class ResourceKind {
   public static final ResourceKind VIRTUAL_MACHINE_INSTANCE =
       new ResourceKind(
           "kubevirt.io", "v1", "VirtualMachineInstance", "virtualmachineinstances", true);
+  public static final ResourceKind VM_SNAPSHOT =
+      new ResourceKind(
+          "snapshot.kubevirt.io",
+          "v1beta1",
+          "VirtualMachineSnapshot",
+          "virtualmachinesnapshots",
+          true);
+  public static final ResourceKind VM_SNAPSHOT_CONTENT =
+      new ResourceKind(
+          "snapshot.kubevirt.io",
+          "v1beta1",
+          "VirtualMachineSnapshotContent",
+          "virtualmachinesnapshotcontents",
+          true);
   public static final ResourceKind VM_RESTORE =
       new ResourceKind(
           "snapshot.kubevirt.io",

@@ -2,6 +2,8 @@ package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.adapter.LinstorApi;
+import io.siterecovery.failover.adapter.LinstorRoute;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;

@@ -1,8 +1,10 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.failover.adapter.LinstorApi;
+import io.siterecovery.failover.adapter.LinstorApi.Snapshot;
+import io.siterecovery.failover.adapter.WriteResumption;
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
-import io.siterecovery.failover.testfailovers.LinstorApi.Snapshot;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.vertx.core.Future;

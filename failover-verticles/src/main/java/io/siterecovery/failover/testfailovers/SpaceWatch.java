@@ -1,5 +1,6 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.failover.adapter.LinstorApi;
 import io.siterecovery.failover.core.testfailover.CloneSpace;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.model.TestFailoverStatus;

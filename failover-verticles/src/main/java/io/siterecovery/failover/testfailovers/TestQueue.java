@@ -51,6 +51,9 @@ final class TestQueue {
         return new Turn.Later("waiting for the failover of " + moves.get());
       }
     }
+    if (views.isTakingSnapshot()) {
+      return new Turn.Later("waiting for a scheduled snapshot");
+    }
     for (var resource : store.cachedEverywhere()) {
       TestId other = TestId.of(resource);
       if (!other.equals(test.id())) {

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.failover.adapter.LinstorApi;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;

@@ -186,7 +186,8 @@ final class GroupObserver {
         view.pastTests(group),
         network(group),
         view.network().selection(group),
-        Optional.ofNullable(stages.all().get(group)));
+        Optional.ofNullable(stages.all().get(group)),
+        view.snapshots(group));
   }
 
   private NetworkObservation network(GroupId group) {

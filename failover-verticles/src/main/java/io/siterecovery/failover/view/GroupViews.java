@@ -386,6 +386,15 @@ public final class GroupViews {
     return register.definition(group).map(d -> d.spec().testSchedule());
   }
 
+  public boolean hasSnapshotSchedule(GroupId group) {
+    return register.definition(group).map(d -> d.spec().snapshots()).isPresent();
+  }
+
+  /** Whether a scheduled snapshot is in progress at a reachable site. */
+  public boolean isTakingSnapshot() {
+    return view.snapshotsInProgress().anyMatch(snapshot -> known(snapshot.site()));
+  }
+
   public boolean hasDrbdTaints(ClusterId site) {
     return taints.any(site);
   }

@@ -12,6 +12,7 @@ import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.adapter.InMemoryCluster;
+import io.siterecovery.failover.adapter.LinstorApi;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;

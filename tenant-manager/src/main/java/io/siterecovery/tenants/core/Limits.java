@@ -2,6 +2,7 @@ package io.siterecovery.tenants.core;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,8 @@ public record Limits(
     @Nullable Integer groups,
     @Nullable Integer virtualMachines,
     @Nullable Integer failoversAtOnce,
-    @Nullable Integer eventBytesPerSecond) {
+    @Nullable Integer eventBytesPerSecond,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer snapshotsPerVm) {
 
   public static final int GROUPS = 100;
   public static final int VIRTUAL_MACHINES = 1_000;
@@ -20,7 +22,7 @@ public record Limits(
   public static final int EVENT_BYTES_PER_SECOND = 4 << 20;
 
   public static final Limits DEFAULTS =
-      new Limits(GROUPS, VIRTUAL_MACHINES, FAILOVERS_AT_ONCE, EVENT_BYTES_PER_SECOND);
+      new Limits(GROUPS, VIRTUAL_MACHINES, FAILOVERS_AT_ONCE, EVENT_BYTES_PER_SECOND, null);
 
   /** The given limits, with defaults for absent values. */
   public static Limits orDefaults(@Nullable Limits given) {
@@ -33,7 +35,8 @@ public record Limits(
         changes.groups == null ? groups : changes.groups,
         changes.virtualMachines == null ? virtualMachines : changes.virtualMachines,
         changes.failoversAtOnce == null ? failoversAtOnce : changes.failoversAtOnce,
-        changes.eventBytesPerSecond == null ? eventBytesPerSecond : changes.eventBytesPerSecond);
+        changes.eventBytesPerSecond == null ? eventBytesPerSecond : changes.eventBytesPerSecond,
+        changes.snapshotsPerVm == null ? snapshotsPerVm : changes.snapshotsPerVm);
   }
 
   /** Bytes per second that the deployment's clients may write and read in Kafka. */

@@ -78,6 +78,9 @@ final class PermissionCheck {
     if (denied.stream().anyMatch(PermissionCheck::isForCancellingStarts)) {
       return "pending start requests cannot be cancelled, so KubeVirt may start a halted VM";
     }
+    if (denied.stream().anyMatch(PermissionCheck::isForSchedules)) {
+      return "scheduled snapshots cannot be taken";
+    }
     if (denied.stream().allMatch(PermissionCheck::isForStartRequests)) {
       return "VMs with runStrategy: Manual are temporarily set to Always in order to start them";
     }
@@ -143,6 +146,10 @@ final class PermissionCheck {
         || right.resource().equals("virtualmachinerestores");
   }
 
+  private static boolean isForSchedules(RequiredPermission right) {
+    return right.resource().equals(ResourceKind.VM_SNAPSHOT.plural());
+  }
+
   private static boolean isForLimits(RequiredPermission right) {
     return right.resource().equals("resourcequotas") || right.resource().equals("limitranges");
   }
@@ -161,6 +168,7 @@ final class PermissionCheck {
         || isForRemoval(right)
         || isForMigrations(right)
         || isForExemptions(right)
+        || isForSchedules(right)
         || isForLimits(right);
   }
 

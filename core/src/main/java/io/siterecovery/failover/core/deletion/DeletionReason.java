@@ -17,6 +17,8 @@ public enum DeletionReason {
   PROTECTION_REMOVED("its ProtectionRequest was deleted or rolled back"),
   MIRROR_ORPHANED("it mirrored a DRBDVolume that no longer exists"),
   HISTORY_LIMIT("it has finished and exceeds the history limit"),
+  SNAPSHOT_EXPIRED("its schedule has newer snapshots"),
+  SNAPSHOT_ABANDONED("it had not finished, and kept a failover from stopping its VM"),
   GUEST_FROZEN("its guest is frozen, and its group sets shutdown: Quiesce"),
   TEST_ENDED("its test failover is being cleaned up");
 

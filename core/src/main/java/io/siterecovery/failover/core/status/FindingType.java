@@ -70,6 +70,7 @@ enum FindingType {
   DRIFTED("Drifted", Finding.WARNING, Trait.SYMPTOM),
   UNSAFE_STORAGE_CLASS("UnsafeStorageClass", Finding.WARNING, Trait.SYMPTOM),
   REPLICATION_MISMATCH("ReplicationMismatch", Finding.WARNING, Trait.SYMPTOM),
+  NO_RECENT_SNAPSHOT("NoRecentSnapshot", Finding.WARNING, Trait.SYMPTOM),
   NOT_TESTED("NotTested", Finding.WARNING),
   PLAN_INVALID("PlanInvalid", Finding.WARNING),
   OVER_OBJECTIVE("OverObjective", Finding.WARNING),

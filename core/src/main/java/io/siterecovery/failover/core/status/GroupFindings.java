@@ -391,6 +391,10 @@ public final class GroupFindings {
           raise(FindingType.UNSAFE_STORAGE_CLASS, "its storage class lets LINSTOR lose data")
               .withDetails(context.unsafeClasses()));
     }
+    ifProblem(
+        ConditionType.SNAPSHOTS_CURRENT,
+        FindingType.NO_RECENT_SNAPSHOT,
+        "a scheduled snapshot is overdue, has failed, or lacks disks");
     if (Set.of("", "NeverTested").contains(ConditionType.TESTED.reasonIn(conditions))) {
       found.add(raise(FindingType.NEVER_TESTED, "no test failover has run yet"));
     } else {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a group's {@code testSchedule} creates a TestFailover, and which old ones are
@@ -110,17 +111,27 @@ public final class ScheduledTestPolicy {
    * @throws IllegalArgumentException with a user-facing message
    */
   public static CronSchedule times(TestSchedule desired) {
-    if (window(desired).compareTo(MIN_WINDOW) < 0) {
-      throw new IllegalArgumentException(
-          "window: %s is too short for a test to start; the minimum is 1m"
-              .formatted(desired.window()));
-    }
+    var _ = window(desired.window());
     return CronSchedule.parse(desired.cron(), desired.timeZone());
   }
 
   /** How long after its scheduled time a test may begin. */
   public static Duration window(TestSchedule desired) {
-    return desired.window() == null ? DEFAULT_WINDOW : RetentionTime.parse(desired.window());
+    return window(desired.window());
+  }
+
+  /**
+   * Reads the window of any schedule.
+   *
+   * @throws IllegalArgumentException with a user-facing message
+   */
+  public static Duration window(@Nullable String text) {
+    Duration window = text == null ? DEFAULT_WINDOW : RetentionTime.parse(text);
+    if (window.compareTo(MIN_WINDOW) < 0) {
+      throw new IllegalArgumentException(
+          "window: %s is too short; the minimum is 1m".formatted(text));
+    }
+    return window;
   }
 
   /**

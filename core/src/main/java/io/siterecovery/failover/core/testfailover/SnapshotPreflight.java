@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.testfailover;
 
+import io.siterecovery.common.VolumeOrigin;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import java.util.ArrayList;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * Decides whether LINSTOR can take snapshots of all disks, and from which replicas, before any call
@@ -18,10 +18,6 @@ import java.util.regex.Pattern;
  * writes.
  */
 public final class SnapshotPreflight {
-
-  /** The temporary PVC of a clone, which CDI creates in the namespace of the clone's source. */
-  private static final Pattern CLONE =
-      Pattern.compile("[^/]+/(tmp-pvc|cdi-tmp)-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
   /**
    * A disk of the group.
@@ -62,7 +58,7 @@ public final class SnapshotPreflight {
       long sizeKib) {}
 
   /** A storage pool of a node. */
-  public record Pool(boolean takesSnapshots, long freeKib) {}
+  public record Pool(boolean takesSnapshots, long freeKib, long totalKib) {}
 
   /**
    * The state of LINSTOR.
@@ -70,15 +66,15 @@ public final class SnapshotPreflight {
    * @param online nodes whose satellite is online
    * @param pools by {@code <node>/<pool>}
    * @param unfinished resources of which a snapshot is being taken
-   * @param owners by resource, the PVC for which it was created, as {@code <namespace>/<name>};
-   *     absent if LINSTOR has not recorded it
+   * @param owners by resource, the PVC for which it was created; absent if LINSTOR has not recorded
+   *     it
    */
   public record Linstor(
       Set<String> online,
       List<Replica> replicas,
       Map<String, Pool> pools,
       Set<String> unfinished,
-      Map<String, String> owners) {}
+      Map<String, VolumeOrigin> owners) {}
 
   /**
    * @param nodes by resource, the node whose replica is copied
@@ -102,11 +98,9 @@ public final class SnapshotPreflight {
           linstor.replicas().stream()
               .filter(r -> r.resource().equals(disk.resource()) && r.diskful())
               .toList();
-      String owner = linstor.owners().get(disk.resource());
+      VolumeOrigin owner = linstor.owners().get(disk.resource());
       if (owner != null && !mayBelongTo(owner, namespace, disk)) {
-        refusals.add(
-            "%s was created for PVC %s according to LINSTOR. If the volume was moved on purpose, correct the properties Aux/csi.storage.k8s.io/pvc/namespace and Aux/csi.storage.k8s.io/pvc/name of its resource definition"
-                .formatted(name, owner));
+        refusals.add(name + " " + owner.mismatch());
         continue;
       }
       for (Replica replica : all) {
@@ -143,14 +137,9 @@ public final class SnapshotPreflight {
     return new Verdict(Map.copyOf(nodes), refusals.stream().distinct().toList());
   }
 
-  /**
-   * LINSTOR records the PVC for which a volume was created, and never updates it. CDI and other
-   * populators create a volume for a temporary PVC and then bind it to the real one, so another
-   * name is no evidence against a binding that Kubernetes shows.
-   */
-  private static boolean mayBelongTo(String owner, String namespace, Wanted disk) {
-    return owner.equals(namespace + "/" + disk.claim())
-        || (disk.bound() && (owner.startsWith(namespace + "/") || CLONE.matcher(owner).matches()));
+  private static boolean mayBelongTo(VolumeOrigin owner, String namespace, Wanted disk) {
+    return owner.equals(new VolumeOrigin(namespace, disk.claim()))
+        || (disk.bound() && owner.allowsBindingIn(namespace));
   }
 
   private static String why(List<Replica> all, Set<String> site, Set<String> online) {

@@ -46,6 +46,7 @@ import io.siterecovery.failover.core.group.model.InvalidEdit;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.group.model.PowerSwitch;
+import io.siterecovery.failover.core.group.model.SnapshotObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -55,6 +56,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
+import io.siterecovery.model.ProtectionGroupSpecBuilder;
 import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
@@ -95,6 +97,8 @@ public abstract class GroupScene {
   @Nullable String vmPower;
   @Nullable TestSchedule schedule;
   List<LastTest> tests = List.of();
+  ProtectionGroupSpec.@Nullable SnapshotSchedule snapshotSchedule;
+  SnapshotObservation snapshots = SnapshotObservation.NONE;
   Duration createdAgo = Duration.ZERO;
   boolean paused;
   Optional<ClusterId> writtenAt = Optional.of(SOURCE);
@@ -161,21 +165,22 @@ public abstract class GroupScene {
   protected GroupObservation observe() {
     ProtectionGroupSpec spec = spec(desired);
     return new GroupObservation(
-        NOW,
-        "prod",
-        "us",
-        GROUP,
-        true,
-        Optional.of(new Definition(writtenAt, definition(), spec)),
-        ownership.map(o -> new ObservedOwnership("o", "1", o)),
-        operation,
-        List.of(source.site(spec, false), target.site(spec(target.copyDesires), true)),
-        replication,
-        taints,
-        definitions,
-        FailoverDurations.NONE,
-        standing,
-        tests);
+            NOW,
+            "prod",
+            "us",
+            GROUP,
+            true,
+            Optional.of(new Definition(writtenAt, definition(), spec)),
+            ownership.map(o -> new ObservedOwnership("o", "1", o)),
+            operation,
+            List.of(source.site(spec, false), target.site(spec(target.copyDesires), true)),
+            replication,
+            taints,
+            definitions,
+            FailoverDurations.NONE,
+            standing,
+            tests)
+        .withSnapshots(snapshots);
   }
 
   private ObjectMeta definition() {
@@ -183,17 +188,23 @@ public abstract class GroupScene {
   }
 
   ProtectionGroupSpec spec(String desiredState) {
-    return new ProtectionGroupSpec(
-        List.of(
-            ProtectionGroupSpecMemberBuilder.builder().name("vm").stopOnJoin(stopOnJoin).build()),
-        desiredState,
-        null,
-        paused,
-        null,
-        null,
-        vmPower,
-        schedule,
-        shutdown);
+    return ProtectionGroupSpecBuilder.builder(
+            new ProtectionGroupSpec(
+                List.of(
+                    ProtectionGroupSpecMemberBuilder.builder()
+                        .name("vm")
+                        .stopOnJoin(stopOnJoin)
+                        .build()),
+                desiredState,
+                null,
+                paused,
+                null,
+                null,
+                vmPower,
+                schedule,
+                shutdown))
+        .snapshots(snapshotSchedule)
+        .build();
   }
 
   private static ObjectMeta going() {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Selection;
+import io.siterecovery.failover.core.group.model.SnapshotObservation;
 import io.siterecovery.failover.core.group.network.NetworkFeatures;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.network.NetworkMap;
@@ -115,7 +116,8 @@ abstract class NetworkScene extends GroupScene {
             DnsSuffixes.parse("apps.example.com"),
             dns),
         Selection.NONE,
-        Optional.empty());
+        Optional.empty(),
+        SnapshotObservation.NONE);
   }
 
   static ObjectNode yaml(String text) {

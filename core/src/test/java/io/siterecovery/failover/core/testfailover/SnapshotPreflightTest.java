@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.testfailover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.common.VolumeOrigin;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
@@ -36,11 +37,11 @@ class SnapshotPreflightTest {
   private final Map<String, Pool> pools =
       new HashMap<>(
           Map.of(
-              "prod-1/thin", new Pool(true, 10 * GIB),
-              "dr-1/thin", new Pool(true, 10 * GIB),
-              "dr-2/thin", new Pool(true, 10 * GIB)));
+              "prod-1/thin", new Pool(true, 10 * GIB, 20 * GIB),
+              "dr-1/thin", new Pool(true, 10 * GIB, 20 * GIB),
+              "dr-2/thin", new Pool(true, 10 * GIB, 20 * GIB)));
   private final Set<String> unfinished = new HashSet<>();
-  private final Map<String, String> owners = new HashMap<>();
+  private final Map<String, VolumeOrigin> owners = new HashMap<>();
   private List<PersistentVolumeFact> active = List.of();
   private CloneSpace space = CloneSpace.of(null);
 
@@ -64,7 +65,7 @@ class SnapshotPreflightTest {
   /** LINSTOR takes snapshots on all nodes, even if the request names only some. */
   @Test
   void one_pool_without_snapshots_anywhere_is_enough_to_refuse() {
-    pools.put("prod-1/thin", new Pool(false, 10 * GIB));
+    pools.put("prod-1/thin", new Pool(false, 10 * GIB, 20 * GIB));
     assertThat(evaluate().refusals()).hasSize(2).allMatch(r -> r.contains("node prod-1"));
   }
 
@@ -80,9 +81,9 @@ class SnapshotPreflightTest {
 
   @Test
   void a_disk_of_others_is_not_copied() {
-    owners.put("data", "default/data-claim");
+    owners.put("data", origin("default/data-claim"));
     assertThat(evaluate().refusals()).isEmpty();
-    owners.put("data", "payroll/salaries");
+    owners.put("data", origin("payroll/salaries"));
     assertThat(evaluate().refusals())
         .singleElement()
         .asString()
@@ -100,7 +101,7 @@ class SnapshotPreflightTest {
     "default-2/data-claim, false"
   })
   void a_volume_that_was_created_for_another_pvc_needs_the_binding(String owner, boolean copied) {
-    owners.put("data", owner);
+    owners.put("data", origin(owner));
     assertThat(evaluate().refusals()).as("without a binding").hasSize(1);
 
     active = List.of(volume("data", "default", "data-claim", "Bound"));
@@ -117,7 +118,7 @@ class SnapshotPreflightTest {
   })
   void another_binding_at_the_active_site_does_not_count(
       String handle, String namespace, String claim, String phase) {
-    owners.put("data", "default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11");
+    owners.put("data", origin("default/prime-0b0e4f0c-5f0b-4a55-9d5c-3f6d1c2a7e11"));
     active = List.of(volume(handle, namespace, claim, phase));
 
     assertThat(evaluate().refusals()).hasSize(1);
@@ -137,19 +138,19 @@ class SnapshotPreflightTest {
 
   @Test
   void copies_need_room_to_be_written_to() {
-    pools.put("dr-2/thin", new Pool(true, GIB / 10));
+    pools.put("dr-2/thin", new Pool(true, GIB / 10, 20 * GIB));
     assertThat(evaluate().refusals())
         .containsExactly("storage pool dr-2/thin has 102 MiB free, but the test needs 204 MiB");
   }
 
   @Test
   void how_much_room_copies_need_is_the_deployments_choice() {
-    pools.put("dr-2/thin", new Pool(true, GIB));
+    pools.put("dr-2/thin", new Pool(true, GIB, 20 * GIB));
     space = CloneSpace.of(51);
     assertThat(evaluate().refusals())
         .containsExactly("storage pool dr-2/thin has 1024 MiB free, but the test needs 1044 MiB");
     space = CloneSpace.of(0);
-    pools.put("dr-2/thin", new Pool(true, 0));
+    pools.put("dr-2/thin", new Pool(true, 0, 20 * GIB));
     assertThat(evaluate().refusals()).isEmpty();
   }
 
@@ -157,9 +158,9 @@ class SnapshotPreflightTest {
   @Test
   void copies_go_when_half_of_their_room_is_used_up() {
     List<Replica> copies = List.of(replica("copy", "dr-2", true));
-    pools.put("dr-2/thin", new Pool(true, GIB / 20));
+    pools.put("dr-2/thin", new Pool(true, GIB / 20, 20 * GIB));
     assertThat(space.shortage(copies, pools)).isEmpty();
-    pools.put("dr-2/thin", new Pool(true, GIB / 20 - 1));
+    pools.put("dr-2/thin", new Pool(true, GIB / 20 - 1, 20 * GIB));
     assertThat(space.shortage(copies, pools))
         .contains(
             "storage pool dr-2/thin has only 51 MiB free, which is needed for the production replicas");
@@ -178,5 +179,10 @@ class SnapshotPreflightTest {
 
   private static Replica replica(String resource, String node, boolean upToDate) {
     return new Replica(resource, node, "thin", true, upToDate, false, GIB);
+  }
+
+  private static VolumeOrigin origin(String pvc) {
+    return new VolumeOrigin(
+        pvc.substring(0, pvc.indexOf('/')), pvc.substring(pvc.indexOf('/') + 1));
   }
 }

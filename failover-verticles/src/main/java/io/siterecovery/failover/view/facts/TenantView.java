@@ -11,6 +11,7 @@ import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.group.model.FailoverDurations;
+import io.siterecovery.failover.core.group.model.SnapshotObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,7 @@ public final class TenantView {
   private final Heartbeats heartbeats = new Heartbeats();
   private final Map<CollectionKey, Set<String>> heldVms = new HashMap<>();
   private final Map<ClusterId, Set<String>> siteWarnings = new HashMap<>();
+  private final Map<GroupId, SnapshotObservation> snapshots = new HashMap<>();
   private final Consumer<Change> changed;
   private final NetworkFacts network;
   private final ViewLag lag;
@@ -227,6 +230,23 @@ public final class TenantView {
       version++;
       changed.accept(new Change.Running(namespace, Set.copyOf(vms)));
     }
+  }
+
+  /** Scheduled snapshots are on no topic. This instance reads them for the groups that have any. */
+  public SnapshotObservation snapshots(GroupId group) {
+    return snapshots.getOrDefault(group, SnapshotObservation.NONE);
+  }
+
+  public void applySnapshots(GroupId group, SnapshotObservation now) {
+    if (!now.equals(snapshots(group))) {
+      snapshots.compute(group, (_, _) -> now.equals(SnapshotObservation.NONE) ? null : now);
+      version++;
+      changed.accept(new Change.Group(group));
+    }
+  }
+
+  public Stream<SnapshotObservation.Snapshot> snapshotsInProgress() {
+    return snapshots.values().stream().flatMap(of -> of.inProgress().stream());
   }
 
   /** What capabilities have found wrong with a site's setup. */

@@ -206,6 +206,7 @@ public record GroupResolver(
             .testSchedule(now.testSchedule())
             .shutdown(now.shutdown())
             .rpoSeconds(now.rpoSeconds())
+            .snapshots(now.snapshots())
             .build());
   }
 

@@ -65,9 +65,10 @@ public record GroupObservation(
     List<LastTest> tested,
     NetworkObservation network,
     Selection selection,
-    Optional<PlanStage> planStage) {
+    Optional<PlanStage> planStage,
+    SnapshotObservation snapshots) {
 
-  /** For a group without a selector or network resources. */
+  /** For a group without a selector, network resources or snapshots. */
   public GroupObservation(
       Instant now,
       String deployment,
@@ -102,7 +103,8 @@ public record GroupObservation(
         tested,
         NetworkObservation.NONE,
         Selection.NONE,
-        Optional.empty());
+        Optional.empty(),
+        SnapshotObservation.NONE);
   }
 
   /**
@@ -319,7 +321,31 @@ public record GroupObservation(
         tested,
         network,
         selection,
-        planStage);
+        planStage,
+        snapshots);
+  }
+
+  public GroupObservation withSnapshots(SnapshotObservation scheduled) {
+    return new GroupObservation(
+        now,
+        deployment,
+        instanceId,
+        group,
+        quorumClusterListed,
+        definition,
+        ownership,
+        operation,
+        sites,
+        replication,
+        taints,
+        definitions,
+        past,
+        restrictions,
+        tested,
+        network,
+        selection,
+        planStage,
+        scheduled);
   }
 
   /** Whether one of the VMs needs the object of the finding. */

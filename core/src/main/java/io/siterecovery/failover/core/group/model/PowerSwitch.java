@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group.model;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.Restores;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.group.model.GroupEffect.Means;
@@ -41,6 +42,18 @@ public final class PowerSwitch {
     return RunStrategy.leavesOff(vm.runStrategy())
         && !vm.hasPendingStart()
         && (RunStrategy.MANUAL.equals(vm.runStrategy()) || STOPPED.equals(vm.printableStatus()));
+  }
+
+  /** Whether {@code pgctl restore} has stopped the VM, and no failover has begun since. */
+  public static boolean isHeldForRestore(Member member) {
+    return member.halted()
+        && member
+            .vm()
+            .map(vm -> vm.meta().annotations().get(Restores.HOLD))
+            .filter(
+                epoch ->
+                    member.claim().filter(t -> epoch.equals(Long.toString(t.epoch()))).isPresent())
+            .isPresent();
   }
 
   /** Whether the guest failed, for example with its node, and nobody has switched the VM off. */
@@ -134,6 +147,10 @@ public final class PowerSwitch {
   /** Adds the changes for a power state to a merge patch of a VM. */
   public static void write(ObjectNode patch, VirtualMachineFact observed, Power power) {
     ObjectNode annotations = patch.withObject("/metadata/annotations");
+    if ((power == Power.START || power == Power.AS_BEFORE)
+        && observed.meta().annotations().containsKey(Restores.HOLD)) {
+      annotations.putNull(Restores.HOLD);
+    }
     switch (power) {
       case AS_IT_IS -> {}
       case STOP -> stop(patch.withObject("/spec"), annotations, observed, "on");

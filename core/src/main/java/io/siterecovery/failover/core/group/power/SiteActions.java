@@ -111,6 +111,8 @@ final class SiteActions {
       } else if (PowerSwitch.isOff(member)
           && !vm.meta().deleting()
           && vm.lockedBy() == null
+          // A failover that has taken the group, or has rolled it back, starts all VMs.
+          && !(PowerSwitch.isHeldForRestore(member) && hasEpoch(member, claim))
           && !waiting.has(member)) {
         effects.add(
             new PatchVm(
@@ -282,6 +284,10 @@ final class SiteActions {
 
   private static boolean isUnder(Member member, FencingToken claim) {
     return member.claim().filter(claim::equals).isPresent();
+  }
+
+  private static boolean hasEpoch(Member member, FencingToken claim) {
+    return member.claim().filter(own -> own.epoch() == claim.epoch()).isPresent();
   }
 
   private static boolean marked(Member member, FencingToken claim) {

@@ -41,6 +41,8 @@ public final class StuckVms {
             .flatMap(
                 member ->
                     member.vm().map(VirtualMachineFact::lockedBy).stream()
+                        // A scheduled snapshot is abandoned when the failover begins.
+                        .filter(by -> !observed.snapshots().holds(by))
                         .map(by -> by + " of VM " + member.name()))
             .toList();
     return new StopObstacles(

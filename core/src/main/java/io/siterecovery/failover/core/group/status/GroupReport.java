@@ -30,6 +30,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.snapshot.SnapshotReport;
 import io.siterecovery.failover.core.status.GroupFindings;
 import io.siterecovery.failover.core.status.ReportedGroup;
 import io.siterecovery.failover.core.status.RiskRecord;
@@ -63,6 +64,7 @@ public final class GroupReport {
   private final UnrecoveredVms unmoved;
   private final GroupValidation validations;
   private final TestHistory tests;
+  private final SnapshotReport snapshots;
   private final DivergedVms diverged;
   private final MemberStatuses memberStatuses;
   private final SiteLossConditions siteLoss;
@@ -88,13 +90,15 @@ public final class GroupReport {
         new ReplicationHealth(observed.replication(), sites, observed.activeSite(), observed.now());
     this.validations = new GroupValidation(observed, this::isBeingCopiedTo);
     this.tests = new TestHistory(observed);
+    this.snapshots = new SnapshotReport(observed);
     this.startResources = new StartResources(observed);
     this.unmoved = UnrecoveredVms.of(observed, startResources);
     this.diverged = new DivergedVms(observed);
     this.siteLoss = new SiteLossConditions(observed);
     this.downNodes = new DownNodes(observed);
     this.memberStatuses =
-        new MemberStatuses(observed, replication, unmoved, diverged, siteLoss, downNodes);
+        new MemberStatuses(
+            observed, replication, unmoved, diverged, siteLoss, downNodes, snapshots);
   }
 
   /** The validation errors at the active site; empty while that site is unreachable. */
@@ -332,6 +336,7 @@ public final class GroupReport {
             .dataAtRisk(risk)
             .conditions(conditions(validation, before, copy.meta().generation()))
             .lastTest(tests.last().orElse(null))
+            .lastSnapshot(SnapshotReport.newest(members).orElse(null))
             .pastDataAtRisk(RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()))
             .unprotected(validations.unprotected())
             .planStage(
@@ -418,6 +423,7 @@ public final class GroupReport {
       ReplicaRebuild.condition(observed).ifPresent(known::add);
       known.add(new EmergencyAftermath(observed, health(), diverged).reprotecting());
       tests.condition().ifPresent(known::add);
+      snapshots.condition().ifPresent(known::add);
       ReachableCondition.condition(observed).ifPresent(known::add);
       shared = known;
     }

@@ -8,10 +8,12 @@ import io.siterecovery.failover.core.forecast.ResourceOutlook;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.group.model.ReplicaNodes;
 import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.power.PowerPolicy;
 import io.siterecovery.failover.core.group.power.WaitingVms;
+import io.siterecovery.failover.core.snapshot.SnapshotReport;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.ProtectionGroupStatus.DoubleRun;
@@ -35,6 +37,7 @@ final class MemberStatuses {
   private final DivergedVms diverged;
   private final SiteLossConditions siteLoss;
   private final VmAvailability availability;
+  private final SnapshotReport snapshots;
 
   MemberStatuses(
       GroupObservation observed,
@@ -42,7 +45,9 @@ final class MemberStatuses {
       UnrecoveredVms unmoved,
       DivergedVms diverged,
       SiteLossConditions siteLoss,
-      DownNodes nodes) {
+      DownNodes nodes,
+      SnapshotReport snapshots) {
+    this.snapshots = snapshots;
     this.siteLoss = siteLoss;
     this.availability = new VmAvailability(observed, nodes);
     this.observed = observed;
@@ -102,6 +107,7 @@ final class MemberStatuses {
     DivergedData oldDivergence =
         before.stream().findFirst().map(MemberStatus::divergence).orElse(null);
     Optional<String> left = unmoved.why(member.name());
+    List<Instant> times = snapshots.times(member.name());
     return ProtectionGroupStatusMemberStatusBuilder.builder()
         .name(member.name())
         .state(left.isPresent() && member.power() == Power.DOWN ? "LeftBehind" : state)
@@ -115,6 +121,7 @@ final class MemberStatuses {
         .availability(availability.of(shared.home(), member.name()))
         .ranAtBothSites(shared.doubleRuns().get(member.name()))
         .ranElsewhereOn(shared.ranElsewhere().get(member.name()))
+        .snapshots(times.isEmpty() ? null : times)
         .build();
   }
 
@@ -142,6 +149,9 @@ final class MemberStatuses {
   }
 
   private static @Nullable String reason(Member member, String state, ReplicaNodes replicas) {
+    if (PowerSwitch.isHeldForRestore(member)) {
+      return "stopped by pgctl restore. If that command was interrupted, run it again, or start the VM to keep its current disks";
+    }
     return member
         .takenBy()
         .map(other -> "belongs to protection group " + other)

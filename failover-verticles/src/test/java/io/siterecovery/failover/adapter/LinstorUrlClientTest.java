@@ -1,11 +1,10 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Kubeconfig.Credential;

@@ -1,4 +1,4 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.adapter;
 
 import io.vertx.core.AsyncResult;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * call with a short timeout is therefore retried until it succeeds, in parallel with one that has a
  * long timeout. Resuming is idempotent.
  */
-final class WriteResumption {
+public final class WriteResumption {
 
   private static final Logger LOG = LoggerFactory.getLogger(WriteResumption.class);
 
@@ -46,7 +46,7 @@ final class WriteResumption {
   private final Map<String, Disk> disks = new HashMap<>();
   private int calls;
 
-  WriteResumption(Supplier<Instant> clock) {
+  public WriteResumption(Supplier<Instant> clock) {
     this.clock = clock;
   }
 
@@ -55,7 +55,8 @@ final class WriteResumption {
    *
    * @param suspended whether the node agents report a disk as suspended
    */
-  void resume(LinstorApi linstor, Collection<String> resources, Predicate<String> suspended) {
+  public void resume(
+      LinstorApi linstor, Collection<String> resources, Predicate<String> suspended) {
     for (String resource : resources) {
       Disk disk = disks.computeIfAbsent(resource, _ -> new Disk());
       Duration pause = suspended.test(resource) ? RETRY : CONFIRMATION_DELAY;
@@ -106,12 +107,12 @@ final class WriteResumption {
   }
 
   /** When LINSTOR had resumed all of these; empty if it has not. */
-  Optional<Instant> resumedAt(Collection<String> resources) {
+  public Optional<Instant> resumedAt(Collection<String> resources) {
     return responseTimes(resources).min(Comparator.naturalOrder()).filter(Instant.MIN::isBefore);
   }
 
   /** LINSTOR's latest response for any of these; {@link Instant#MIN} if there was none. */
-  Instant lastResponse(Collection<String> resources) {
+  public Instant lastResponse(Collection<String> resources) {
     return responseTimes(resources).max(Comparator.naturalOrder()).orElse(Instant.MIN);
   }
 

@@ -1,10 +1,9 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceRequest;
 import io.vertx.core.Future;

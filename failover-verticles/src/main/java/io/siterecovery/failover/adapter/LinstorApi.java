@@ -1,11 +1,13 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.adapter;
 
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.failover.adapter.LinstorProxy;
+import io.siterecovery.common.Restores.Placement;
+import io.siterecovery.common.VolumeOrigin;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
@@ -25,18 +27,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The LINSTOR REST calls that a test failover needs. They are synchronous and may take minutes; a
+ * The LINSTOR REST calls that the control plane makes. They are synchronous and may take minutes; a
  * client timeout does not cancel them.
  */
-final class LinstorApi {
+public final class LinstorApi {
 
-  static final Duration DEADLINE = Duration.ofSeconds(150);
+  public static final Duration DEADLINE = Duration.ofSeconds(150);
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
   private static final String DEFINITIONS = "/v1/resource-definitions/";
-  private static final String PVC_NAME = "Aux/csi.storage.k8s.io/pvc/name";
-  private static final String NAMESPACE = "Aux/csi.storage.k8s.io/pvc/namespace";
   private static final String RESUMED = "Aux/siterecovery/resume";
   private static final String TEST = "Aux/siterecovery/test-failover";
 
@@ -51,31 +51,31 @@ final class LinstorApi {
    * @param flags empty while it is being taken
    * @param sizesKib by number of the volume
    */
-  record Snapshot(
+  public record Snapshot(
       String name,
       String resource,
       Set<String> nodes,
       Set<String> flags,
       Map<Integer, Long> sizesKib) {
 
-    boolean isSuccessful() {
+    public boolean isSuccessful() {
       return flags.contains("SUCCESSFUL");
     }
   }
 
   private final LinstorRoute route;
 
-  LinstorApi(LinstorRoute route) {
+  public LinstorApi(LinstorRoute route) {
     this.route = route;
   }
 
   /** Calls a service through the API server of its cluster. */
-  LinstorApi(KubernetesApi cluster, @Nullable LinstorService where) {
+  public LinstorApi(KubernetesApi cluster, @Nullable LinstorService where) {
     this(LinstorProxy.of(cluster, where)::call);
   }
 
   /** Reads everything that a preflight needs. */
-  Linstor inspect(Collection<String> resources) {
+  public Linstor inspect(Collection<String> resources) {
     await(route.refresh());
     return new Linstor(
         await(onlineNodesAsync()),
@@ -86,7 +86,7 @@ final class LinstorApi {
   }
 
   /** Names of the nodes that are online. */
-  Future<Set<String>> onlineNodesAsync() {
+  public Future<Set<String>> onlineNodesAsync() {
     return readAsync("/v1/nodes")
         .map(
             nodes ->
@@ -97,7 +97,7 @@ final class LinstorApi {
                     .collect(Collectors.toSet()));
   }
 
-  List<Replica> replicas(Collection<String> resources) {
+  public List<Replica> replicas(Collection<String> resources) {
     return read("/v1/view/resources" + selecting(resources))
         .valueStream()
         .filter(r -> resources.contains(r.path("name").asText()))
@@ -133,7 +133,7 @@ final class LinstorApi {
   }
 
   /** Whether any of these resources is open on a node. */
-  boolean isInUse(Collection<String> resources) {
+  public boolean isInUse(Collection<String> resources) {
     return !resources.isEmpty()
         && read("/v1/view/resources" + selecting(resources))
             .valueStream()
@@ -141,14 +141,15 @@ final class LinstorApi {
             .anyMatch(r -> r.at("/state/in_use").asBoolean());
   }
 
-  Map<String, Pool> pools() {
+  public Map<String, Pool> pools() {
     Map<String, Pool> pools = new HashMap<>();
     for (JsonNode pool : read("/v1/view/storage-pools")) {
       pools.put(
           pool.path("node_name").asText() + "/" + pool.path("storage_pool_name").asText(),
           new Pool(
               pool.path("supports_snapshots").asBoolean(),
-              pool.path("free_capacity").asLong(Long.MAX_VALUE)));
+              pool.path("free_capacity").asLong(Long.MAX_VALUE),
+              pool.path("total_capacity").asLong()));
     }
     return pools;
   }
@@ -161,22 +162,20 @@ final class LinstorApi {
   }
 
   /** The PVCs that the LINSTOR CSI driver provisioned these resources for. */
-  private Map<String, String> owners(Collection<String> resources) {
-    Map<String, String> owners = new HashMap<>();
+  private Map<String, VolumeOrigin> owners(Collection<String> resources) {
+    Map<String, VolumeOrigin> owners = new HashMap<>();
     for (String resource : resources) {
-      JsonNode props = read(DEFINITIONS + resource).path("props");
-      if (props.has(PVC_NAME) && props.has(NAMESPACE)) {
-        owners.put(resource, props.path(NAMESPACE).asText() + "/" + props.path(PVC_NAME).asText());
-      }
+      VolumeOrigin.of(read(DEFINITIONS + resource).path("props"))
+          .ifPresent(origin -> owners.put(resource, origin));
     }
     return owners;
   }
 
-  List<Snapshot> snapshots(Collection<String> resources) {
+  public List<Snapshot> snapshots(Collection<String> resources) {
     return await(snapshotsAsync(resources));
   }
 
-  Future<List<Snapshot>> snapshotsAsync(Collection<String> resources) {
+  public Future<List<Snapshot>> snapshotsAsync(Collection<String> resources) {
     return readAsync("/v1/view/snapshots" + selecting(resources))
         .map(
             all ->
@@ -205,7 +204,7 @@ final class LinstorApi {
    *
    * @param nodes by resource; never empty, because LINSTOR would take all of them
    */
-  Future<Void> takeSnapshots(String name, Map<String, String> nodes) {
+  public Future<Void> takeSnapshots(String name, Map<String, String> nodes) {
     ObjectNode body = JSON.objectNode();
     var snapshots = body.putArray("snapshots");
     new TreeMap<>(nodes)
@@ -225,7 +224,7 @@ final class LinstorApi {
    *
    * @param mark a new value each time, because an equal one changes nothing
    */
-  Future<Void> resumeWrites(String resource, String mark, Duration deadline) {
+  public Future<Void> resumeWrites(String resource, String mark, Duration deadline) {
     ObjectNode body = JSON.objectNode();
     body.putObject("override_props").put(RESUMED, mark);
     return route
@@ -236,20 +235,55 @@ final class LinstorApi {
   }
 
   /** Removes the property that {@link #resumeWrites} has set. */
-  void forgetResumed(String resource) {
-    JsonNode props = readIfThere(DEFINITIONS + resource).path("props");
-    if (props.has(RESUMED)) {
-      ObjectNode body = JSON.objectNode();
-      body.putArray("delete_props").add(RESUMED);
-      await(change("PUT", DEFINITIONS + resource, body));
+  public void forgetResumed(String resource) {
+    if (properties(resource).has(RESUMED)) {
+      clearProperty(resource, RESUMED);
     }
+  }
+
+  /** Those of a resource definition; a missing node if it does not exist. */
+  public JsonNode properties(String resource) {
+    return readIfThere(DEFINITIONS + resource).path("props");
+  }
+
+  public void clearProperty(String resource, String key) {
+    ObjectNode body = JSON.objectNode();
+    body.putArray("delete_props").add(key);
+    await(change("PUT", DEFINITIONS + resource, body));
+  }
+
+  /** Also gives a disk to a diskless replica, even while it is in use. */
+  public void addReplica(String resource, Placement where) {
+    ArrayNode body = JSON.arrayNode();
+    body.addObject()
+        .putObject("resource")
+        .put("name", resource)
+        .put("node_name", where.node())
+        .putObject("props")
+        .put("StorPoolName", where.pool());
+    await(change("POST", DEFINITIONS + resource + "/resources", body));
+  }
+
+  /** The space that the fullest replica of a resource takes in its pool. */
+  public long allocatedKib(String resource) {
+    return read("/v1/view/resources" + selecting(List.of(resource)))
+        .valueStream()
+        .mapToLong(
+            replica ->
+                replica
+                    .path("volumes")
+                    .valueStream()
+                    .mapToLong(v -> v.path("allocated_size_kib").asLong())
+                    .sum())
+        .max()
+        .orElse(0);
   }
 
   /**
    * Creates a resource from a snapshot, on the node that has the snapshot. A resource from an
    * earlier attempt is kept.
    */
-  void restore(
+  public void restore(
       String resource,
       String snapshot,
       String node,
@@ -279,17 +313,19 @@ final class LinstorApi {
     // The new resource inherits the original's properties, including its PVC name.
     ObjectNode props = JSON.objectNode();
     ObjectNode override = props.putObject("override_props").put(TEST, test).put(BALANCE, "false");
-    override.put(NAMESPACE, claim.get("namespace")).put(PVC_NAME, claim.get("name"));
+    override
+        .put(VolumeOrigin.NAMESPACE, claim.get("namespace"))
+        .put(VolumeOrigin.CLAIM, claim.get("name"));
     await(change("PUT", DEFINITIONS + copy, props));
   }
 
   /** Deletes a resource definition. Returns false if it did not exist. */
-  boolean deleteDefinition(String resource) {
+  public boolean deleteDefinition(String resource) {
     return delete(DEFINITIONS + resource);
   }
 
   /** Deletes a snapshot. Returns false if it did not exist. */
-  boolean deleteSnapshot(String resource, String name) {
+  public boolean deleteSnapshot(String resource, String name) {
     return delete(DEFINITIONS + resource + "/snapshots/" + name);
   }
 
@@ -320,7 +356,7 @@ final class LinstorApi {
     return LinstorResponses.body(response);
   }
 
-  private Future<Void> change(String method, String path, @Nullable ObjectNode body) {
+  private Future<Void> change(String method, String path, @Nullable JsonNode body) {
     return route.call(method, path, body, DEADLINE).compose(LinstorResponses::ok);
   }
 

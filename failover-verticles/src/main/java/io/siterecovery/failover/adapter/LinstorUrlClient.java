@@ -1,4 +1,4 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;

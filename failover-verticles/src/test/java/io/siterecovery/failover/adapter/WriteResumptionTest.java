@@ -1,9 +1,8 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.ServiceAnswer;

@@ -1,7 +1,6 @@
-package io.siterecovery.failover.testfailovers;
+package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.failover.adapter.LinstorProxy;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.platform.ServiceAnswer;
@@ -10,7 +9,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** How to reach the LINSTOR controller: through an API server proxy, or directly at a URL. */
-interface LinstorRoute {
+public interface LinstorRoute {
 
   Future<ServiceAnswer> call(
       String method, String path, @Nullable JsonNode body, Duration deadline);

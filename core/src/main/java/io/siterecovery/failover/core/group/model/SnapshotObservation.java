@@ -1,0 +1,99 @@
+package io.siterecovery.failover.core.group.model;
+
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.model.ResourceKind;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The VirtualMachineSnapshots that a group's schedule has created.
+ *
+ * @param sites a site is absent until it has been listed. An unreachable one keeps its last list
+ * @param obstacle why the last snapshot that was due could not be requested
+ */
+public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional<String> obstacle) {
+
+  public static final SnapshotObservation NONE =
+      new SnapshotObservation(Map.of(), Optional.empty());
+
+  public enum State {
+    TAKING,
+    READY,
+    /** KubeVirt reports success, but has left out some or all of the disks. */
+    EMPTY,
+    FAILED
+  }
+
+  /**
+   * @param due the scheduled time
+   * @param at when it was taken, or else requested
+   * @param problem empty unless it has failed or lacks disks
+   */
+  public record Snapshot(
+      ClusterId site,
+      String name,
+      String uid,
+      String vm,
+      Instant due,
+      State state,
+      Instant at,
+      String problem) {}
+
+  public SnapshotObservation {
+    sites = Map.copyOf(sites);
+  }
+
+  public Stream<Snapshot> all() {
+    return sites.values().stream().flatMap(List::stream);
+  }
+
+  /** The snapshots of each VM at both sites, newest first. */
+  public Map<String, List<Snapshot>> byVm() {
+    return all()
+        .sorted(Comparator.comparing(Snapshot::due).thenComparing(Snapshot::at).reversed())
+        .collect(Collectors.groupingBy(Snapshot::vm));
+  }
+
+  public List<Snapshot> inProgress() {
+    return all().filter(snapshot -> snapshot.state() == State.TAKING).toList();
+  }
+
+  /**
+   * Whether one of these snapshots is what locks a VM.
+   *
+   * @param lock as in {@link io.siterecovery.events.cluster.VirtualMachineFact#lockedBy}
+   */
+  public boolean holds(String lock) {
+    return all().anyMatch(one -> lock.equals(ResourceKind.VM_SNAPSHOT.kind() + " " + one.name()));
+  }
+
+  public SnapshotObservation with(ClusterId site, List<Snapshot> listed) {
+    Map<ClusterId, List<Snapshot>> all = new HashMap<>(sites);
+    all.put(site, List.copyOf(listed));
+    return new SnapshotObservation(all, obstacle);
+  }
+
+  /** Adds a snapshot, or replaces an earlier state of it. */
+  public SnapshotObservation with(Snapshot snapshot) {
+    return with(snapshot.site(), Stream.concat(others(snapshot), Stream.of(snapshot)).toList());
+  }
+
+  public SnapshotObservation without(Snapshot snapshot) {
+    return with(snapshot.site(), others(snapshot).toList());
+  }
+
+  public SnapshotObservation withObstacle(Optional<String> why) {
+    return new SnapshotObservation(sites, why);
+  }
+
+  private Stream<Snapshot> others(Snapshot snapshot) {
+    return sites.getOrDefault(snapshot.site(), List.of()).stream()
+        .filter(other -> !other.name().equals(snapshot.name()));
+  }
+}

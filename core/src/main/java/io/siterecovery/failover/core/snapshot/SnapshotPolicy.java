@@ -1,0 +1,199 @@
+package io.siterecovery.failover.core.snapshot;
+
+import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.failover.Observation;
+import io.siterecovery.failover.core.failover.ObservedGroup;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.PowerSwitch;
+import io.siterecovery.failover.core.group.model.ReplicationHealth;
+import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
+import io.siterecovery.failover.core.group.model.SwappedDisks;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
+import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
+import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which VMs are due for a snapshot, what they have to wait for, and which snapshots go.
+ *
+ * <p>A snapshot can harm production in three ways, and each has a rule here. KubeVirt refuses to
+ * stop a VM during its snapshot, so a failover makes us abandon it. LINSTOR pauses writes before it
+ * finds out that a replica is not up to date, so we look first. And a full thin pool stops every VM
+ * on its node, so we take none when room is short.
+ *
+ * @param limit the most snapshots of each VM that the platform allows
+ */
+public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int limit) {
+
+  private static final int MIN_FREE_PERCENT = 10;
+
+  /**
+   * Snapshots in progress that are in the way of a failover, or of halting a site that has lost the
+   * group.
+   */
+  public List<Snapshot> abandoned() {
+    return observed.snapshots().inProgress().stream()
+        .filter(one -> isLocked() || !observed.activeSite().equals(Optional.of(one.site())))
+        .filter(one -> isKnown(one.site()))
+        .toList();
+  }
+
+  /**
+   * Successful snapshots beyond {@code keep}, counted over both sites, and unsuccessful ones that a
+   * successful one has followed. Failures therefore never displace a good snapshot. The snapshots
+   * of a VM that has left the group stay.
+   */
+  public List<Snapshot> surplus() {
+    if (holdup().isPresent()) {
+      return List.of();
+    }
+    int keep = Math.min(schedule.keep(), limit);
+    Map<String, List<Snapshot>> byVm = observed.snapshots().byVm();
+    List<Snapshot> surplus = new ArrayList<>();
+    for (Member vm : members()) {
+      int good = 0;
+      int bad = 0;
+      for (Snapshot snapshot : byVm.getOrDefault(vm.name(), List.of())) {
+        boolean goes =
+            switch (snapshot.state()) {
+              case TAKING -> false;
+              case READY -> ++good > keep;
+              case EMPTY, FAILED -> good > 0 || ++bad > keep;
+            };
+        if (goes) {
+          surplus.add(snapshot);
+        }
+      }
+    }
+    return surplus;
+  }
+
+  /**
+   * The VMs that have had no attempt for the latest scheduled time, while its window is open. A
+   * VM's first snapshot does not wait for a window, so that a faulty setup shows at once.
+   */
+  public List<Member> due() {
+    Instant due = schedule.latest(observed.now());
+    boolean isOpen = observed.now().isBefore(due.plus(schedule.window()));
+    Map<String, List<Snapshot>> byVm = observed.snapshots().byVm();
+    return members().stream()
+        .filter(
+            vm -> {
+              List<Snapshot> own = byVm.getOrDefault(vm.name(), List.of());
+              return own.isEmpty() || (isOpen && own.getFirst().due().isBefore(due));
+            })
+        .toList();
+  }
+
+  /** Why no snapshot of the group may be taken or deleted now. */
+  public Optional<String> holdup() {
+    if (limit == 0) {
+      return Optional.of("the platform's limit snapshotsPerVm is 0 for this deployment");
+    }
+    if (isLocked() || observed.activeSite().isEmpty() || observed.frozenBy().isPresent()) {
+      return Optional.of("the group is failing over, or is frozen");
+    }
+    return observed.sites().stream()
+        .filter(site -> !site.known() || !observed.snapshots().sites().containsKey(site.cluster()))
+        .findFirst()
+        .map(site -> site.cluster() + " cannot be read");
+  }
+
+  /** Why the VM has to wait, according to the sites. */
+  public Optional<String> holdup(Member vm) {
+    String lock = vm.vm().map(VirtualMachineFact::lockedBy).orElse("");
+    if (!lock.isEmpty()) {
+      return Optional.of("VM %s is locked by its %s".formatted(vm.name(), lock));
+    }
+    if (vm.power() == Observation.Power.BETWEEN
+        || PowerSwitch.isHeldForRestore(vm)
+        || SwappedDisks.of(vm).isPresent()) {
+      return Optional.of("VM %s is starting, stopping or changing its disks".formatted(vm.name()));
+    }
+    ObservedGroup.Health health =
+        new ReplicationHealth(
+                observed.replication().of(Set.of(vm.name())),
+                observed.sites().stream().map(Site::cluster).toList(),
+                observed.activeSite(),
+                observed.now())
+            .verdict();
+    return health.state() == ObservedGroup.Health.State.HEALTHY
+        ? Optional.empty()
+        : Optional.of("the replicas of VM %s are not in sync".formatted(vm.name()));
+  }
+
+  /** Why a VM has to wait, according to what LINSTOR reports about its resources. */
+  public static Optional<String> holdup(Linstor linstor) {
+    if (!linstor.unfinished().isEmpty()) {
+      return Optional.of(
+          "LINSTOR is taking another snapshot of " + Collections.min(linstor.unfinished()));
+    }
+    return linstor.replicas().stream()
+        .filter(Replica::diskful)
+        .flatMap(replica -> holdup(replica, linstor).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> holdup(Replica replica, Linstor linstor) {
+    String name = replica.node() + "/" + replica.pool();
+    Pool pool = linstor.pools().get(name);
+    if (!linstor.online().contains(replica.node()) || !replica.upToDate() || replica.resizing()) {
+      return Optional.of(
+          "the replica of %s on %s is offline in LINSTOR, not up to date, or being resized"
+              .formatted(replica.resource(), replica.node()));
+    }
+    if (pool == null || !pool.takesSnapshots()) {
+      return Optional.of("storage pool " + name + " does not support snapshots");
+    }
+    return hasRoom(pool, 0)
+        ? Optional.empty()
+        : Optional.of(
+            "storage pool %s has less than %d%% free. Extend it, or lower keep"
+                .formatted(name, MIN_FREE_PERCENT));
+  }
+
+  /** Whether a pool keeps its reserve after this much has been written to it. */
+  public static boolean hasRoom(Pool pool, long kib) {
+    return pool.freeKib() - kib >= pool.totalKib() / 100 * MIN_FREE_PERCENT;
+  }
+
+  public List<String> resources(Member vm) {
+    return observed.replication().of(Set.of(vm.name())).volumes().stream()
+        .flatMap(volume -> volume.resource().stream())
+        .distinct()
+        .toList();
+  }
+
+  private List<Member> members() {
+    return withDisks(observed).stream().filter(vm -> !isOfDrbdOperator(vm)).toList();
+  }
+
+  /** The VMs at the active site that have something to save. */
+  static List<Member> withDisks(GroupObservation observed) {
+    return observed.activeSite().flatMap(observed::site).stream()
+        .flatMap(site -> site.members().stream())
+        .filter(vm -> vm.takenBy().isEmpty() && SnapshotManifests.disks(vm) > 0)
+        .toList();
+  }
+
+  static boolean isOfDrbdOperator(Member vm) {
+    return vm.disks().stream().anyMatch(Member.Disk::isOfDrbdOperator);
+  }
+
+  private boolean isLocked() {
+    return observed.ownership().flatMap(o -> o.ownership().lock()).isPresent();
+  }
+
+  private boolean isKnown(ClusterId site) {
+    return observed.site(site).filter(Site::known).isPresent();
+  }
+}

@@ -1,0 +1,216 @@
+package io.siterecovery.failover.snapshots;
+
+import io.siterecovery.failover.adapter.Fallbacks;
+import io.siterecovery.failover.adapter.LinstorApi;
+import io.siterecovery.failover.adapter.LinstorRoute;
+import io.siterecovery.failover.capability.Capability;
+import io.siterecovery.failover.capability.ChangeBatch;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.snapshot.Schedule;
+import io.siterecovery.failover.core.snapshot.SnapshotPolicy;
+import io.siterecovery.failover.runtime.ReconcileQueue;
+import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.model.UserText;
+import io.siterecovery.platform.KubernetesFailure;
+import io.siterecovery.platform.Urgency;
+import io.siterecovery.platform.linstor.LinstorRefusal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+
+/**
+ * Carries out {@code spec.snapshots}. A deployment takes one snapshot at a time, because writes
+ * stay paused for as long as LINSTOR is busy. Groups take turns, one VM each.
+ */
+public final class ScheduledSnapshots implements Capability {
+
+  private static final Duration DEBOUNCE = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /** Interval of the checks while a due snapshot has to wait. */
+  private static final Duration RECHECK = Duration.ofSeconds(15);
+
+  private final DeploymentServices services;
+  private final TenantRuntime runtime;
+  private final GroupViews views;
+  private final SnapshotStore store;
+  private final LinstorRoute route;
+  private final ReconcileQueue<GroupId> queue;
+
+  /** The first group has the turn. */
+  private final SequencedSet<GroupId> line = new LinkedHashSet<>();
+
+  /** Keeps the changes of a busy group from repeating calls that have had no success. */
+  private final Map<GroupId, Instant> notBefore = new HashMap<>();
+
+  public ScheduledSnapshots(DeploymentServices services) {
+    this.services = services;
+    this.runtime = services.runtime();
+    this.views = services.views();
+    this.store = new SnapshotStore(services);
+    this.route = LinstorRoute.of(services.ports());
+    this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
+  }
+
+  @Override
+  public void changed(ChangeBatch batch) {
+    batch.groups().forEach(this::enqueue);
+  }
+
+  @Override
+  public void enqueue(GroupId group) {
+    if (views.hasSnapshotSchedule(group)) {
+      queue.enqueueAfter(group, DEBOUNCE);
+    }
+  }
+
+  @Override
+  public void close() {
+    route.close();
+  }
+
+  private Optional<Instant> reconcile(GroupId group) {
+    Optional<Schedule> schedule = schedule(group);
+    if (schedule.isEmpty()) {
+      leaveLine(group);
+      notBefore.remove(group);
+      store.forget(group);
+      return Optional.empty();
+    }
+    if (!isTaking(group) && isResting(group)) {
+      return Optional.ofNullable(notBefore.get(group));
+    }
+    try {
+      return Optional.of(step(group, schedule.get()));
+    } catch (KubernetesFailure | LinstorRefusal failure) {
+      rest(group);
+      boolean isForbidden = Fallbacks.isForbidden(failure);
+      return Optional.of(
+          waitFor(
+              group,
+              failure.getMessage() + (isForbidden ? ". Apply the current roles in deploy/" : "")));
+    }
+  }
+
+  private Optional<Schedule> schedule(GroupId group) {
+    GroupObservation observed = observe(group);
+    try {
+      return Schedule.in(observed)
+          .filter(_ -> !views.leaving(group) && runtime.mayActFor(group, observed.ownership()))
+          .map(Schedule::of);
+    } catch (IllegalArgumentException reportedInCondition) {
+      return Optional.empty();
+    }
+  }
+
+  private Instant step(GroupId group, Schedule schedule) {
+    boolean wasTaking = isTaking(group);
+    views.sites().stream().filter(views::known).forEach(site -> store.refresh(group, site));
+    policy(group, schedule)
+        .abandoned()
+        .forEach(one -> store.delete(group, one, DeletionReason.SNAPSHOT_ABANDONED));
+    if (isTaking(group)) {
+      return runtime.now().plus(POLL_INTERVAL);
+    }
+    if (wasTaking) {
+      leaveLine(group);
+    }
+    SnapshotPolicy policy = policy(group, schedule);
+    policy.surplus().forEach(one -> store.delete(group, one, DeletionReason.SNAPSHOT_EXPIRED));
+    if (policy.due().isEmpty()) {
+      leaveLine(group);
+      Instant latest = runtime.now().plus(SnapshotStore.LIST_INTERVAL).plus(POLL_INTERVAL);
+      return schedule.times().next(runtime.now()).filter(latest::isAfter).orElse(latest);
+    }
+    line.add(group);
+    return line.getFirst().equals(group) ? takeOne(group, schedule) : runtime.now().plus(RECHECK);
+  }
+
+  /** A VM that has to wait does not hold up the others. */
+  private Instant takeOne(GroupId group, Schedule schedule) {
+    SnapshotPolicy policy = policy(group, schedule);
+    Optional<String> first = Optional.empty();
+    for (Member vm : policy.due()) {
+      Optional<String> holdup =
+          holdup(group, schedule)
+              .or(() -> policy.holdup(vm))
+              .or(() -> askLinstor(group, policy.resources(vm)))
+              // A failover or a test may have begun during those calls.
+              .or(() -> holdup(group, schedule));
+      if (holdup.isEmpty()) {
+        ClusterId site = observe(group).activeSite().orElseThrow();
+        store.create(group, site, vm, schedule.latest(policy.observed().now()));
+        store.setObstacle(group, Optional.empty());
+        notBefore.remove(group);
+        return runtime.now().plus(POLL_INTERVAL);
+      }
+      first = first.or(() -> holdup);
+    }
+    return waitFor(group, first.orElse("no VM is due"));
+  }
+
+  private Optional<String> holdup(GroupId group, Schedule schedule) {
+    boolean isBusy =
+        views.groups().stream().anyMatch(views::isInOperation)
+            || services.store(TypedKind.TEST_FAILOVER).cachedEverywhere().stream()
+                .flatMap(test -> test.readableStatus().stream())
+                .anyMatch(status -> status.cluster() != null && status.result() == null);
+    return policy(group, schedule)
+        .holdup()
+        .or(() -> Optional.of("a failover or a test is in progress").filter(_ -> isBusy));
+  }
+
+  private Instant waitFor(GroupId group, String why) {
+    store.setObstacle(group, Optional.of(UserText.line(why)));
+    leaveLine(group);
+    return runtime.now().plus(RECHECK);
+  }
+
+  private Optional<String> askLinstor(GroupId group, List<String> resources) {
+    rest(group);
+    return SnapshotPolicy.holdup(new LinstorApi(route).inspect(resources));
+  }
+
+  private void rest(GroupId group) {
+    notBefore.put(group, runtime.now().plus(RECHECK));
+  }
+
+  private boolean isResting(GroupId group) {
+    return runtime.now().isBefore(notBefore.getOrDefault(group, Instant.MIN));
+  }
+
+  private void leaveLine(GroupId group) {
+    if (line.remove(group) && !line.isEmpty()) {
+      queue.enqueue(line.getFirst());
+    }
+  }
+
+  /** A snapshot at a lost site never ends, and must not hold up the other groups. */
+  private boolean isTaking(GroupId group) {
+    return services.view().snapshots(group).inProgress().stream()
+        .anyMatch(snapshot -> views.known(snapshot.site()));
+  }
+
+  private SnapshotPolicy policy(GroupId group, Schedule schedule) {
+    return new SnapshotPolicy(
+        observe(group),
+        schedule,
+        services.tenant().granted().snapshotsPerVm().orElse(Integer.MAX_VALUE));
+  }
+
+  private GroupObservation observe(GroupId group) {
+    return views.observe(group, runtime.instanceId(), runtime.now());
+  }
+}

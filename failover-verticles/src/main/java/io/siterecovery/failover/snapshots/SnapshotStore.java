@@ -1,0 +1,133 @@
+package io.siterecovery.failover.snapshots;
+
+import static io.vertx.core.Future.await;
+
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.failover.adapter.Deletions;
+import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.SnapshotObservation;
+import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.snapshot.SnapshotManifests;
+import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.KubernetesJson;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Reads and writes a schedule's VirtualMachineSnapshots, and keeps the view current. There is no
+ * watch: they change only while one is in progress, and a watch would hold every tenant's.
+ */
+final class SnapshotStore {
+
+  /** Notices snapshots that a user has deleted. */
+  static final Duration LIST_INTERVAL = Duration.ofMinutes(5);
+
+  private record Listing(GroupId group, ClusterId site) {}
+
+  private final DeploymentServices services;
+  private final TenantView view;
+  private final Map<Listing, Instant> listedAt = new HashMap<>();
+
+  SnapshotStore(DeploymentServices services) {
+    this.services = services;
+    this.view = services.view();
+  }
+
+  /** Reads what may have changed at a site. */
+  void refresh(GroupId group, ClusterId site) {
+    Instant now = services.runtime().now();
+    Listing listing = new Listing(group, site);
+    if (listedAt.getOrDefault(listing, Instant.MIN).plus(LIST_INTERVAL).isBefore(now)) {
+      List<Snapshot> listed =
+          await(
+                  api(site)
+                      .list(
+                          ResourceKind.VM_SNAPSHOT,
+                          group.namespace(),
+                          SnapshotManifests.selector(group)))
+              .stream()
+              .flatMap(object -> read(site, object).stream())
+              .toList();
+      listedAt.put(listing, now);
+      update(group, all -> all.with(site, listed));
+      return;
+    }
+    for (Snapshot before : view.snapshots(group).inProgress()) {
+      if (before.site().equals(site)) {
+        Optional<Snapshot> after =
+            await(api(site).get(ResourceKind.VM_SNAPSHOT, group.namespace(), before.name()))
+                .flatMap(object -> read(site, object));
+        update(group, all -> after.map(all::with).orElseGet(() -> all.without(before)));
+      }
+    }
+  }
+
+  void create(GroupId group, ClusterId site, Member vm, Instant due) {
+    // After a lost response, or if another instance was faster, only a list shows the snapshot.
+    Instant listed = listedAt.remove(new Listing(group, site));
+    GenericKubernetesResource created =
+        await(
+            api(site)
+                .create(
+                    ResourceKind.VM_SNAPSHOT,
+                    KubernetesJson.mapper()
+                        .convertValue(
+                            SnapshotManifests.of(group, vm, due),
+                            GenericKubernetesResource.class)));
+    listedAt.put(new Listing(group, site), Objects.requireNonNullElse(listed, Instant.MIN));
+    read(site, created).ifPresent(snapshot -> update(group, all -> all.with(snapshot)));
+  }
+
+  void delete(GroupId group, Snapshot snapshot, DeletionReason reason) {
+    await(
+        new Deletions(services.ports())
+            .delete(
+                api(snapshot.site()),
+                ResourceKind.VM_SNAPSHOT,
+                group.namespace(),
+                snapshot.name(),
+                snapshot.uid(),
+                reason)
+            .recover(
+                e ->
+                    ResponseFacts.isNotFound(e)
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(e)));
+    update(group, all -> all.without(snapshot));
+  }
+
+  void setObstacle(GroupId group, Optional<String> why) {
+    update(group, all -> all.withObstacle(why));
+  }
+
+  void forget(GroupId group) {
+    listedAt.keySet().removeIf(listing -> listing.group().equals(group));
+    view.applySnapshots(group, SnapshotObservation.NONE);
+  }
+
+  private void update(GroupId group, UnaryOperator<SnapshotObservation> change) {
+    view.applySnapshots(group, change.apply(view.snapshots(group)));
+  }
+
+  private Optional<Snapshot> read(ClusterId site, GenericKubernetesResource object) {
+    return SnapshotManifests.read(site, KubernetesJson.tree(object), services.runtime().now());
+  }
+
+  private KubernetesApi api(ClusterId site) {
+    return services.ports().cluster(site.name());
+  }
+}

@@ -1,0 +1,47 @@
+package io.siterecovery.common;
+
+import io.siterecovery.model.ApiGroups;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What {@code pgctl restore} leaves on a VM and in LINSTOR for the control plane to act on. */
+public final class Restores {
+
+  /**
+   * On a VM that is stopped to have its disks switched: the epoch of its fencing token. The group
+   * does not start the VM in that epoch. A failover raises the epoch, and so ends the hold.
+   */
+  public static final String HOLD = ApiGroups.PREFIX + "restoring";
+
+  /** Begins the names of restored LINSTOR resources, and of their PersistentVolumes. */
+  public static final String RESOURCE_PREFIX = "restored-";
+
+  /** A property of such a resource: the replicas that it still has to get. */
+  public static final String PENDING_REPLICAS = "Aux/siterecovery/pending-replicas";
+
+  /** Where a replica is stored. */
+  public record Placement(String node, String pool) {
+
+    /** Reads the value of {@link #PENDING_REPLICAS}. */
+    public static List<Placement> parse(String text) {
+      return Stream.of(text.split(",", -1))
+          .map(one -> one.split("/", -1))
+          .filter(parts -> parts.length == 2)
+          .map(parts -> new Placement(parts[0], parts[1]))
+          .toList();
+    }
+
+    public static String format(Collection<Placement> all) {
+      return all.stream().map(Placement::toString).collect(Collectors.joining(","));
+    }
+
+    @Override
+    public String toString() {
+      return node + "/" + pool;
+    }
+  }
+
+  private Restores() {}
+}
