@@ -104,6 +104,22 @@
       linstorcluster: {spec: {externalController: {url: "http://{{ linstor_endpoint or host ~ ':3370' }}"}}}
       storage-pool: {spec: {storagePools: ["{{ linstor_pool | combine({'name': 'vms'}) }}"]}}
 
+- name: Create the snapshot class
+  ansible.builtin.include_tasks: linstor-create.yml
+  loop: "{{ surveys | rejectattr('role', 'equalto', 'quorum') | selectattr('has_snapshots') | list }}"
+  loop_control: {loop_var: target, label: "{{ target.name }}"}
+  vars:
+    files: [snapshot-class.yaml]
+    edits: {}
+
+- name: Warn if a site cannot take snapshots
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: {{ item.name }} has no CSI snapshot controller, so snapshots of its VMs save no disks. Install it, and run
+      this playbook again (see docs/restore.md)
+  loop: "{{ surveys | rejectattr('role', 'equalto', 'quorum') | rejectattr('has_snapshots') | list }}"
+  loop_control: {label: "{{ item.name }}"}
+
 - name: Wait until all clusters reach the controller
   ansible.builtin.command:
     argv:

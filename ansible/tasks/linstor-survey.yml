@@ -33,6 +33,7 @@
       other_classes: "{{ all_classes | difference(our_classes) | map(attribute='metadata.name') | list }}"
       has_class: "{{ our_classes | length > 0 }}"
       has_piraeus: "{{ '/linstorclusters.piraeus.io' in kinds.stdout }}"
+      has_snapshots: "{{ '/volumesnapshotclasses.snapshot.storage.k8s.io' in kinds.stdout }}"
       is_openshift: "{{ '/clusterversions.config.openshift.io' in kinds.stdout }}"
       policy_file: >-
         {{ 'block-ports.yaml' if '/adminnetworkpolicies.policy.networking.k8s.io' in kinds.stdout

@@ -13,6 +13,7 @@ import io.siterecovery.tenants.core.LinstorClass;
 import io.siterecovery.tenants.core.LinstorNode;
 import io.siterecovery.tenants.core.LinstorPods;
 import io.siterecovery.tenants.core.LinstorSatellite;
+import io.siterecovery.tenants.core.SnapshotSetup;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +61,30 @@ public final class LinstorInspection {
         without(LinstorPods::toleratesStartupTaint, await(satellitePods)),
         classes,
         LinstorNode.of(await(nodes), satellites.orElse(List.of())),
-        satellites.isEmpty());
+        satellites.isEmpty(),
+        Optional.of(snapshots(cluster, groups)));
+  }
+
+  private static SnapshotSetup snapshots(KubernetesCluster cluster, Set<String> groups) {
+    if (!groups.contains(ResourceKind.VOLUME_SNAPSHOT_CLASS.group())) {
+      return SnapshotSetup.NO_API;
+    }
+    // Distributions label the controller differently, and managed ones hide its pods. But it
+    // usually has this Lease.
+    var traces =
+        List.of(
+            list(
+                    cluster,
+                    ResourceKind.LEASE,
+                    Selector.named("snapshot-controller-leader").metadata())
+                .otherwise(List.of()),
+            pods(
+                cluster, Selector.labels("app.kubernetes.io/name=snapshot-controller").metadata()));
+    boolean hasController = traces.stream().anyMatch(found -> !await(found).isEmpty());
+    return await(
+        list(cluster, ResourceKind.VOLUME_SNAPSHOT_CLASS, Selector.ALL)
+            .map(classes -> SnapshotSetup.of(classes, hasController))
+            .otherwise(SnapshotSetup.UNREADABLE));
   }
 
   /** Needs no permission to list pods, which can contain other tenants' settings. */

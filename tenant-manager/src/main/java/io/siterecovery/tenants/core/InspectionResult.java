@@ -71,6 +71,7 @@ public sealed interface InspectionResult {
    * @param inPodNetwork satellite Pods that do not use the host network
    * @param lockedOut satellite Pods that do not tolerate the agent's startup taint
    * @param satellitesUnreadable Piraeus is installed, but its satellites could not be listed
+   * @param snapshots empty if the site has no storage class of LINSTOR
    */
   record Linstor(
       List<String> controllers,
@@ -79,10 +80,19 @@ public sealed interface InspectionResult {
       List<String> lockedOut,
       List<LinstorClass> classes,
       List<LinstorNode> nodes,
-      boolean satellitesUnreadable) {
+      boolean satellitesUnreadable,
+      Optional<SnapshotSetup> snapshots) {
 
     public static final Linstor UNKNOWN =
-        new Linstor(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
+        new Linstor(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            false,
+            Optional.empty());
 
     /**
      * @param registered the nodes in LINSTOR's API
@@ -95,7 +105,8 @@ public sealed interface InspectionResult {
           lockedOut,
           classes,
           nodes.stream().map(node -> node.with(registered)).toList(),
-          satellitesUnreadable);
+          satellitesUnreadable,
+          snapshots);
     }
   }
 

@@ -47,7 +47,8 @@ public final class OnboardingPreflight {
     SATELLITES,
     PLACEMENT,
     TIEBREAKER,
-    AFFINITY;
+    AFFINITY,
+    SNAPSHOTS;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -69,7 +70,8 @@ public final class OnboardingPreflight {
             SATELLITES,
             PLACEMENT,
             TIEBREAKER,
-            AFFINITY ->
+            AFFINITY,
+            SNAPSHOTS ->
             false;
       };
     }
@@ -187,6 +189,9 @@ public final class OnboardingPreflight {
     findings.add(definitions(inspection.resources()));
     findings.add(AgentCheck.of(inspection.agents(), now));
     findings.add(clock(inspection));
+    if (!storageModel.equals(DRBD_OPERATOR)) {
+      inspection.linstor().snapshots().map(SnapshotSetup::finding).ifPresent(findings::add);
+    }
     return List.copyOf(findings);
   }
 

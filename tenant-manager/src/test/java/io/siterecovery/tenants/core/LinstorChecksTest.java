@@ -392,7 +392,8 @@ class LinstorChecksTest {
               List.of(),
               classes.stream().map(LinstorClass::of).flatMap(Optional::stream).toList(),
               LinstorNode.of(List.copyOf(nodes), List.copyOf(satellites)),
-              false)
+              false,
+              Optional.empty())
           .with(registered);
     }
   }

@@ -204,7 +204,15 @@ class OnboardingPreflightTest {
       List<String> inPodNetwork,
       List<String> lockedOut) {
     Linstor inspection =
-        new Linstor(controllers, List.of(), inPodNetwork, lockedOut, classes, List.of(), false);
+        new Linstor(
+            controllers,
+            List.of(),
+            inPodNetwork,
+            lockedOut,
+            classes,
+            List.of(),
+            false,
+            Optional.empty());
     return finding(evaluate(with(inspection)), Check.LINSTOR);
   }
 
