@@ -33,6 +33,7 @@ import io.siterecovery.pgctl.output.Printable;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.plan.PlanCommand;
 import io.siterecovery.pgctl.release.ReleaseCommand;
+import io.siterecovery.pgctl.restore.RestoreCommand;
 import io.siterecovery.pgctl.status.ExplainCommand;
 import io.siterecovery.pgctl.status.ShowStatusCommand;
 import io.siterecovery.pgctl.testfailover.TestCommand;
@@ -88,6 +89,7 @@ public final class Pgctl implements Callable<Integer> {
     all.put("failover", FailoverCommand::new);
     all.put("failback", FailbackCommand::new);
     all.put("node", NodeCommand::new);
+    all.put("restore", RestoreCommand::new);
     all.put("plan", PlanCommand::new);
     all.put("force-start", ForceStartCommand::new);
     all.put("unfreeze", UnfreezeCommand::new);

@@ -8,8 +8,10 @@ import io.fabric8.kubernetes.client.Config;
 import io.siterecovery.model.ResourceKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,17 @@ public final class LinstorClient {
       boolean inUse) {}
 
   public record Pool(String node, String name, long freeKib) {}
+
+  /**
+   * A successful snapshot.
+   *
+   * @param at by the clock of LINSTOR's controller
+   */
+  public record Snapshot(
+      String resource, String name, Instant at, List<String> nodes, long sizeKib) {}
+
+  /** A resource definition. */
+  public record Definition(String resourceGroup, JsonNode properties) {}
 
   private final ApiServer api;
   private final String base;
@@ -87,8 +100,17 @@ public final class LinstorClient {
   }
 
   public List<Replica> replicas() {
-    return api.get(base + "/view/resources")
-        .valueStream()
+    return replicasIn(api.get(base + "/view/resources"));
+  }
+
+  public List<Replica> replicas(String resource) {
+    return replicasIn(view("resources", resource)).stream()
+        .filter(replica -> replica.resource().equals(resource))
+        .toList();
+  }
+
+  private static List<Replica> replicasIn(JsonNode view) {
+    return view.valueStream()
         .map(
             replica ->
                 new Replica(
@@ -154,13 +176,89 @@ public final class LinstorClient {
     if (pool != null) {
       replica.putObject("props").put("StorPoolName", pool);
     }
-    check(
-        api.create(
-            base
-                + "/resource-definitions/"
-                + ApiServer.segment("resource", resource)
-                + "/resources",
-            request));
+    check(api.create(path(resource) + "/resources", request));
+  }
+
+  public List<Snapshot> snapshots(String resource) {
+    return view("snapshots", resource)
+        .valueStream()
+        .filter(snapshot -> snapshot.path("resource_name").asText().equals(resource))
+        .filter(snapshot -> texts(snapshot.path("flags")).contains("SUCCESSFUL"))
+        .filter(snapshot -> !texts(snapshot.path("flags")).contains("DELETE"))
+        .map(
+            snapshot ->
+                new Snapshot(
+                    resource,
+                    snapshot.path("name").asText(),
+                    Instant.ofEpochMilli(snapshot.at("/snapshots/0/create_timestamp").asLong()),
+                    texts(snapshot.path("nodes")),
+                    snapshot.at("/volume_definitions/0/size_kib").asLong()))
+        .toList();
+  }
+
+  public Optional<Definition> definition(String resource) {
+    return api.find(path(resource))
+        .map(
+            found ->
+                new Definition(found.path("resource_group_name").asText(), found.path("props")));
+  }
+
+  public void createDefinition(
+      String resource, String resourceGroup, Map<String, String> properties) {
+    ObjectNode request = JsonNodeFactory.instance.objectNode();
+    ObjectNode definition = request.putObject("resource_definition");
+    definition.put("name", resource).put("resource_group_name", resourceGroup);
+    properties.forEach(definition.putObject("props")::put);
+    check(api.create(base + "/resource-definitions", request));
+  }
+
+  /** Fills a new definition from a snapshot on one node. Steps that are done are not repeated. */
+  public void restore(Snapshot snapshot, String node, String resource) {
+    String from = path(snapshot.resource()) + "/snapshot-restore-";
+    String name = ApiServer.segment("snapshot", snapshot.name());
+    ObjectNode request = JsonNodeFactory.instance.objectNode().put("to_resource", resource);
+    if (api.get(path(resource) + "/volume-definitions").isEmpty()) {
+      check(api.create(from + "volume-definition/" + name, request));
+    }
+    if (replicas(resource).isEmpty()) {
+      request.putArray("nodes").add(node);
+      check(api.create(from + "resource/" + name, request));
+    }
+  }
+
+  public void changeProperties(String resource, Map<String, String> set, List<String> unset) {
+    check(api.replace(path(resource), change(set, unset)));
+  }
+
+  /** Changes a property of each volume that has it. Older releases of LINSTOR refuse new keys. */
+  public void replaceVolumeProperty(String resource, String key, String value) {
+    String volumes = path(resource) + "/volume-definitions";
+    for (JsonNode volume : api.get(volumes)) {
+      if (!volume.path("props").path(key).asText(value).equalsIgnoreCase(value)) {
+        String one = volumes + "/" + volume.path("volume_number").asInt();
+        check(api.replace(one, change(Map.of(key, value), List.of())));
+      }
+    }
+  }
+
+  private static ObjectNode change(Map<String, String> set, List<String> unset) {
+    ObjectNode request = JsonNodeFactory.instance.objectNode();
+    set.forEach(request.putObject("override_props")::put);
+    unset.forEach(request.putArray("delete_props")::add);
+    return request;
+  }
+
+  private JsonNode view(String what, String resource) {
+    return api.get(
+        base + "/view/" + what + "?resources=" + ApiServer.segment("resource", resource));
+  }
+
+  private String path(String resource) {
+    return base + "/resource-definitions/" + ApiServer.segment("resource", resource);
+  }
+
+  private static List<String> texts(JsonNode list) {
+    return list.valueStream().map(JsonNode::asText).toList();
   }
 
   private static void check(JsonNode results) {

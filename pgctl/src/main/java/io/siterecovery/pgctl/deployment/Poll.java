@@ -6,14 +6,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Waits for a step of an installation. These depend on several clusters, so no watch covers them.
+ * Waits for something that no watch covers, because it depends on several clusters or on LINSTOR.
  */
-final class Poll {
+public final class Poll {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** Returns the first result, or empty after the timeout. */
-  static <T> Optional<T> until(Duration timeout, Supplier<Optional<T>> attempt) {
+  public static <T> Optional<T> until(Duration timeout, Supplier<Optional<T>> attempt) {
     long end = System.nanoTime() + timeout.toNanos();
     Optional<T> result = attempt.get();
     while (result.isEmpty() && System.nanoTime() - end < 0) {

@@ -181,7 +181,7 @@ public final class ReplicaRepair {
     return api(clusters, zone.resolve(role));
   }
 
-  static ApiServer api(Connection clusters, String cluster) {
+  public static ApiServer api(Connection clusters, String cluster) {
     return clusters
         .site(cluster)
         .orElseThrow(

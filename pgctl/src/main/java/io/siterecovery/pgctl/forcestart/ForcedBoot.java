@@ -7,7 +7,6 @@ import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.model.definition.RunStrategy;
 import io.siterecovery.model.definition.Tolerations;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -17,6 +16,7 @@ import io.siterecovery.pgctl.cluster.Parallel;
 import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.GroupAtSite;
 import io.siterecovery.pgctl.resource.GroupTokens;
+import io.siterecovery.pgctl.resource.PowerEdits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,20 +126,7 @@ final class ForcedBoot {
     if (!GroupAtSite.isHalted(vm)) {
       return;
     }
-    ObjectNode annotations = vm.withObject("/metadata/annotations");
-    annotations.remove(ApiGroups.POWER);
-    if (vm.at("/spec/runStrategy").isTextual()) {
-      String own = annotations.path(ApiGroups.RUN_STRATEGY).asText();
-      // The control plane restores a strategy that stays in the annotation.
-      boolean restoredLater = RunStrategy.leavesOff(own);
-      vm.withObject("/spec")
-          .put("runStrategy", !restoredLater && RunStrategy.starts(own) ? own : RunStrategy.ALWAYS);
-      if (!restoredLater) {
-        annotations.remove(ApiGroups.RUN_STRATEGY);
-      }
-    } else {
-      vm.withObject("/spec").put("running", true);
-    }
+    PowerEdits.start(vm);
     vm.withObject("/spec/template/spec")
         .set("tolerations", Tolerations.with(vm, Tolerations.DRBD_TAINTS));
   }
@@ -154,9 +141,10 @@ final class ForcedBoot {
             (awaited && !byAgent) ? object.at("/status/ready").asBoolean() : isRunning(object);
     ObjectWatch watch = new ObjectWatch(api, ResourceKind.VIRTUAL_MACHINE, group.namespace(), vm);
     Optional<JsonNode> observed =
-        watch.until(up.or(object -> problem(object).contains("quorum")), _ -> {}, timeout(vm));
+        watch.until(
+            up.or(object -> PowerEdits.problem(object).contains("quorum")), _ -> {}, timeout(vm));
     if (observed.filter(up).isEmpty()) {
-      return Optional.of(problem(api.get(path(vm))));
+      return Optional.of(PowerEdits.problem(api.get(path(vm))));
     }
     return !byAgent || agentConnects(vm)
         ? Optional.empty()
@@ -208,18 +196,8 @@ final class ForcedBoot {
   }
 
   static void haltUnlessRunning(ObjectNode vm) {
-    if (isRunning(vm) || GroupAtSite.isHalted(vm)) {
-      return;
-    }
-    ObjectNode annotations = vm.withObject("/metadata/annotations").put(ApiGroups.POWER, "on");
-    JsonNode strategy = vm.at("/spec/runStrategy");
-    if (strategy.isTextual()) {
-      annotations.put(
-          ApiGroups.RUN_STRATEGY,
-          RunStrategy.own(strategy.asText(), annotations.path(ApiGroups.RUN_STRATEGY).asText()));
-      vm.withObject("/spec").put("runStrategy", RunStrategy.HALTED);
-    } else {
-      vm.withObject("/spec").put("running", false);
+    if (!isRunning(vm) && !GroupAtSite.isHalted(vm)) {
+      PowerEdits.halt(vm);
     }
   }
 
@@ -252,16 +230,6 @@ final class ForcedBoot {
             _ -> {},
             timeout(vm))
         .isPresent();
-  }
-
-  private static String problem(JsonNode vm) {
-    return vm.at("/status/conditions")
-        .valueStream()
-        .map(condition -> condition.path("message").asText().lines().findFirst().orElse(""))
-        .filter(message -> !message.isEmpty())
-        .distinct()
-        .reduce((one, other) -> one + "; " + other)
-        .orElse(vm.at("/status/printableStatus").asText("unknown") + ", not ready");
   }
 
   private Duration timeout(String vm) {

@@ -1,0 +1,93 @@
+package io.siterecovery.pgctl.restore;
+
+import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Snapshots of a VM's disks that belong together. Pure.
+ *
+ * @param snapshots by the name of the disk; a disk may be missing
+ */
+record RestorePoint(Map<String, Snapshot> snapshots) {
+
+  /** KubeVirt takes the disks one after another, and by default gives up after this time. */
+  static final Duration MAX_SPREAD = Duration.ofMinutes(5);
+
+  private record Entry(String disk, Snapshot snapshot) {}
+
+  /** A way to divide the first snapshots into points. */
+  private record Division(List<RestorePoint> points, Duration spread) {
+
+    static final Comparator<Division> BEST_FIRST =
+        Comparator.comparingInt((Division one) -> one.points.size())
+            .thenComparing(Division::spread);
+
+    Division and(RestorePoint point) {
+      return new Division(
+          Stream.concat(points.stream(), Stream.of(point)).toList(), spread.plus(point.spread()));
+    }
+  }
+
+  /**
+   * Divides the snapshots into points, oldest first.
+   *
+   * <p>LINSTOR does not know which VirtualMachineSnapshot a snapshot belongs to, and that object
+   * may be gone with its site. So only the times are left. Pairing each snapshot with its nearest
+   * neighbor fails when two points follow closely: of a at 0 s, b at 6 s, a at 10 s and b at 16 s,
+   * it would pair the middle two. Instead, this takes the division into the fewest points, and of
+   * those the one whose points are tightest.
+   */
+  static List<RestorePoint> of(Map<String, List<Snapshot>> byDisk) {
+    List<Entry> all =
+        byDisk.entrySet().stream()
+            .flatMap(disk -> disk.getValue().stream().map(one -> new Entry(disk.getKey(), one)))
+            .sorted(
+                Comparator.comparing((Entry one) -> one.snapshot.at()).thenComparing(Entry::disk))
+            .toList();
+    List<Division> best = new ArrayList<>(List.of(new Division(List.of(), Duration.ZERO)));
+    for (int end = 0; end < all.size(); end++) {
+      Instant earliest = all.get(end).snapshot.at().minus(MAX_SPREAD);
+      Map<String, Snapshot> last = new HashMap<>();
+      List<Division> options = new ArrayList<>();
+      for (int start = end; start >= 0; start--) {
+        Entry entry = all.get(start);
+        if (entry.snapshot.at().isBefore(earliest)
+            || last.put(entry.disk, entry.snapshot) != null) {
+          break;
+        }
+        options.add(best.get(start).and(new RestorePoint(Map.copyOf(last))));
+      }
+      best.add(Collections.min(options, Division.BEST_FIRST));
+    }
+    return best.getLast().points;
+  }
+
+  /** The time by which users name the point. */
+  Instant time() {
+    return times().min(Comparator.naturalOrder()).orElseThrow().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  Duration spread() {
+    return Duration.between(
+        times().min(Comparator.naturalOrder()).orElseThrow(),
+        times().max(Comparator.naturalOrder()).orElseThrow());
+  }
+
+  List<String> lacking(Collection<String> disks) {
+    return disks.stream().filter(disk -> !snapshots.containsKey(disk)).toList();
+  }
+
+  private Stream<Instant> times() {
+    return snapshots.values().stream().map(Snapshot::at);
+  }
+}

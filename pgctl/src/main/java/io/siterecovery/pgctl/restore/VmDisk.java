@@ -1,0 +1,115 @@
+package io.siterecovery.pgctl.restore;
+
+import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.DefinitionCopy;
+import io.siterecovery.pgctl.cluster.Failure;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A disk of a VM that LINSTOR stores.
+ *
+ * @param name of the volume in the VM's spec
+ */
+record VmDisk(String name, JsonNode pvc, JsonNode pv) {
+
+  private static final String DRIVER = "linstor.csi.linbit.com";
+
+  /** The PVC of each volume that the guest writes to, in the order of the spec. */
+  static Map<String, String> claims(JsonNode vm) {
+    JsonNode spec = vm.at("/spec/template/spec");
+    Map<String, String> claims = new LinkedHashMap<>();
+    for (JsonNode volume : spec.path("volumes")) {
+      String name = volume.path("name").asText();
+      JsonNode drive = device(vm, name).path("cdrom");
+      boolean isReadOnly = drive.isObject() && drive.path("readonly").asBoolean(true);
+      if (!DefinitionCopy.claimOf(volume).isEmpty() && !isReadOnly) {
+        claims.put(name, DefinitionCopy.claimOf(volume));
+      }
+    }
+    return claims;
+  }
+
+  /**
+   * @param claims the PVC to read for each of the VM's volumes
+   * @throws Failure if one of them cannot be restored
+   */
+  static List<VmDisk> read(ProtectedVm vm, Map<String, String> claims) {
+    if (vm.zone().usesOperator()) {
+      throw refusal(
+          "the DRBD Operator replicates the disks of VM %s, and they have no snapshots. Restore it from a backup of its guest"
+              .formatted(vm.name()));
+    }
+    return claims.entrySet().stream().map(one -> read(vm, one.getKey(), one.getValue())).toList();
+  }
+
+  private static VmDisk read(ProtectedVm vm, String volume, String claim) {
+    JsonNode pvc = vm.api().get(vm.path(ResourceKind.PERSISTENT_VOLUME_CLAIM, claim));
+    // A user can write any volume's name into a PVC, but not the claimRef of that volume.
+    JsonNode pv =
+        Optional.ofNullable(pvc.at("/spec/volumeName").textValue())
+            .flatMap(name -> vm.api().find(vm.path(ResourceKind.PERSISTENT_VOLUME, name)))
+            .filter(found -> isReservedFor(found.at("/spec/claimRef"), pvc.path("metadata")))
+            .orElseThrow(
+                () ->
+                    refusal(
+                        "PVC %s is not bound to a volume on %s. Leave it out with --disk"
+                            .formatted(claim, vm.site().name())));
+    VmDisk disk = new VmDisk(volume, pvc, pv);
+    if (!pv.at("/spec/csi/driver").asText().equals(DRIVER)) {
+      throw refusal("PVC %s is not a LINSTOR volume. Leave it out with --disk".formatted(claim));
+    }
+    if (disk.resource().contains("/")) {
+      throw refusal(
+          "PVC %s shares its LINSTOR resource with other volumes, which would all go back. Leave it out with --disk"
+              .formatted(claim));
+    }
+    return disk;
+  }
+
+  private static boolean isReservedFor(JsonNode reference, JsonNode pvc) {
+    return reference.path("namespace").equals(pvc.path("namespace"))
+        && reference.path("name").equals(pvc.path("name"))
+        && (!reference.has("uid") || reference.path("uid").equals(pvc.path("uid")));
+  }
+
+  /** A VM that is switched alone would no longer see the writes of the others. */
+  static void requireUnshared(ProtectedVm vm, List<VmDisk> disks) {
+    List<JsonNode> all = vm.api().list(ResourceKind.VIRTUAL_MACHINE, vm.namespace());
+    for (VmDisk disk : disks) {
+      Optional<String> other =
+          all.stream()
+              .filter(one -> claims(one).containsValue(disk.claim()))
+              .map(one -> one.at("/metadata/name").asText())
+              .filter(name -> !name.equals(vm.name()))
+              .findFirst();
+      if (other.isPresent() || device(vm.object(), disk.name()).path("shareable").asBoolean()) {
+        throw refusal(
+            "PVC %s is %s, so it cannot be switched for this VM alone. Leave it out with --disk, or add --copy-only"
+                .formatted(disk.claim(), other.map("shared with VM "::concat).orElse("shareable")));
+      }
+    }
+  }
+
+  private static JsonNode device(JsonNode vm, String volume) {
+    return vm.at("/spec/template/spec/domain/devices/disks")
+        .valueStream()
+        .filter(disk -> disk.path("name").asText().equals(volume))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
+  }
+
+  String claim() {
+    return pvc.at("/metadata/name").asText();
+  }
+
+  String resource() {
+    return pv.at("/spec/csi/volumeHandle").asText().replaceFirst("/0$", "");
+  }
+}
