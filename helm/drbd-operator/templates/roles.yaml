@@ -5,6 +5,10 @@
 ---
 {{ include "drbd-operator.roles" (dict "root" . "file" "files/operator/own-objects.yaml") }}
 {{- end }}
+{{- if and .Values.snapshotPolicies (semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version) }}
+---
+{{ include "drbd-operator.roles" (dict "root" . "file" "files/operator/snapshots.yaml") }}
+{{- end }}
 {{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
