@@ -205,6 +205,21 @@ const steps = {
     await see(page, '2 of 2 VMs running');
     const { spec } = await stored('cluster1', front);
     assert.deepEqual([spec.virtualMachines.length, spec.replicationPolicy.remoteCluster], [2, 'not-in-the-wizard']);
+
+    await click(page, 'Actions');
+    await page.getByRole('menuitem', { name: 'Edit' }).click();
+    await click(page, 'Options');
+    await page.getByLabel('Take snapshots on a schedule').check();
+    await page.getByLabel('Snapshots to keep').fill('3');
+    await inspect(page, 'snapshot-schedule', ['desktop']);
+    await click(page, 'Review');
+    await click(page, 'Save');
+    await see(page, '0 2 * * * (UTC), keeps 3');
+    await see(page, 'Last snapshot');
+    await tab(page, 'Virtual machines');
+    await page.getByRole('link', { name: 'web-vm-2' }).click();
+    await see(page, /pgctl restore web-vm-2 -n production --at 20\S+Z/);
+    await inspect(page, 'vm-snapshots');
   },
 
   async test(page) {

@@ -1,9 +1,41 @@
 import type { Spec } from '../api/types';
-import { CheckField, TextField } from './fields';
+import { CheckField, NumberField, TextField } from './fields';
 
-type Schedule = Spec<'ProtectionGroup'>['testSchedule'];
+type TestSchedule = Spec<'ProtectionGroup'>['testSchedule'];
+type SnapshotSchedule = Spec<'ProtectionGroup'>['snapshots'];
 
-export function ScheduleFields({ value, onChange }: { value: Schedule; onChange: (value: Schedule) => void }) {
+interface Props<T> {
+  value: T;
+  onChange: (value: T) => void;
+}
+
+function TimeFields<T extends { cron: string; timeZone?: string }>({
+  labels,
+  example,
+  value,
+  onChange,
+}: Props<T> & { labels: [cron: string, zone: string]; example: string }) {
+  return (
+    <>
+      <TextField
+        label={labels[0]}
+        isRequired
+        help={`In cron format. ${example}`}
+        value={value.cron}
+        onChange={(cron) => onChange({ ...value, cron })}
+      />
+      <TextField
+        label={labels[1]}
+        placeholder="UTC"
+        help="For example, Europe/Berlin."
+        value={value.timeZone ?? ''}
+        onChange={(zone) => onChange({ ...value, timeZone: zone || undefined })}
+      />
+    </>
+  );
+}
+
+export function ScheduleFields({ value, onChange }: Props<TestSchedule>) {
   return (
     <>
       <CheckField
@@ -13,19 +45,41 @@ export function ScheduleFields({ value, onChange }: { value: Schedule; onChange:
       />
       {value && (
         <div className="sr-columns sr-narrow">
-          <TextField
-            label="Schedule"
-            isRequired
-            help="In cron format. 0 3 1 * * is 03:00 on the first day of each month."
-            value={value.cron}
-            onChange={(cron) => onChange({ ...value, cron })}
+          <TimeFields
+            labels={['Schedule', 'Time zone']}
+            example="0 3 1 * * is 03:00 on the first day of each month."
+            value={value}
+            onChange={onChange}
           />
-          <TextField
-            label="Time zone"
-            placeholder="UTC"
-            help="For example, Europe/Berlin."
-            value={value.timeZone ?? ''}
-            onChange={(zone) => onChange({ ...value, timeZone: zone || undefined })}
+        </div>
+      )}
+    </>
+  );
+}
+
+export function SnapshotFields({ value, onChange }: Props<SnapshotSchedule>) {
+  return (
+    <>
+      <CheckField
+        label="Take snapshots on a schedule"
+        help="Replication also copies mistakes. With snapshots, you can go back to an earlier time. Each one pauses the VM's writes briefly, and the first is taken at once."
+        value={!!value}
+        onChange={(isOn) => onChange(isOn ? { cron: '0 2 * * *' } : undefined)}
+      />
+      {value && (
+        <div className="sr-columns sr-narrow">
+          <TimeFields
+            labels={['Snapshot schedule', 'Time zone of snapshots']}
+            example="0 2 * * * is 02:00 each day."
+            value={value}
+            onChange={onChange}
+          />
+          <NumberField
+            label="Snapshots to keep"
+            placeholder="7"
+            help="For each VM, from 1 to 60."
+            value={value.keep}
+            onChange={(keep) => onChange({ ...value, keep })}
           />
         </div>
       )}

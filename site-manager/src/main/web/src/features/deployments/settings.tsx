@@ -65,6 +65,12 @@ export const LimitFields = ({
       onChange={(failoversAtOnce) => onChange({ ...value, failoversAtOnce })}
     />
     <NumberField
+      label="Scheduled snapshots per VM"
+      placeholder="60"
+      value={value.snapshotsPerVm}
+      onChange={(snapshotsPerVm) => onChange({ ...value, snapshotsPerVm })}
+    />
+    <NumberField
       label="Event bytes per second"
       placeholder="4194304"
       value={value.eventBytesPerSecond}

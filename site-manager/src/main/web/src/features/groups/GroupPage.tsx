@@ -7,11 +7,11 @@ import { RiskPanel } from '../../components/RiskPanel';
 import { SimpleTable } from '../../components/SimpleTable';
 import { Loaded, Loading } from '../../components/States';
 import { Notice, Status } from '../../components/Status';
-import { Facts, Message, NONE, Secondary, Subtle } from '../../components/Text';
+import { Facts, Message, NONE, Secondary, Subtle, Time } from '../../components/Text';
 import { NotFound, Panel, RouteTabs, View } from '../../components/View';
 import { Yaml } from '../../components/Yaml';
 import { useDeployment } from '../../feed/context';
-import { duration } from '../../lib/format';
+import { duration, parseTime } from '../../lib/format';
 import { availabilityOf, type Group, replicationVerdict } from '../../model/group';
 import { otherSite } from '../../model/site';
 import { AVAILABILITY } from '../../model/vm';
@@ -61,6 +61,10 @@ function Summary({ group, details: { current, original } }: TabProps) {
               'Last test': <LastTest group={group} />,
               'Test schedule':
                 spec.testSchedule && `${spec.testSchedule.cron} (${spec.testSchedule.timeZone ?? 'UTC'})`,
+              'Snapshot schedule':
+                spec.snapshots &&
+                `${spec.snapshots.cron} (${spec.snapshots.timeZone ?? 'UTC'}), keeps ${spec.snapshots.keep ?? 7}`,
+              'Last snapshot': status?.lastSnapshot && <Time at={parseTime(status.lastSnapshot)} />,
               'Recovery point objective': spec.rpoSeconds && duration(spec.rpoSeconds),
               Priority: `${group.priority} (1 is the highest)`,
               'Stored in': original && placeOf(original),

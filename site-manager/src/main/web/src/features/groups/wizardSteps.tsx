@@ -12,7 +12,7 @@ import { useDetails } from '../../api/queries';
 import { DataTable } from '../../components/DataTable';
 import { CheckField, NumberField, RadioField, SelectField } from '../../components/fields';
 import { MultiSelect } from '../../components/MultiSelect';
-import { ScheduleFields } from '../../components/ScheduleFields';
+import { ScheduleFields, SnapshotFields } from '../../components/ScheduleFields';
 import { SimpleTable } from '../../components/SimpleTable';
 import { Empty, Loaded } from '../../components/States';
 import { Notice, Status } from '../../components/Status';
@@ -205,6 +205,7 @@ function IncludedResources({
 }
 
 export function Options({ spec, onChange }: { spec: GroupSpec; onChange: (changes: Partial<GroupSpec>) => void }) {
+  const { state } = useDeployment();
   return (
     <Form isWidthLimited onSubmit={(event) => event.preventDefault()}>
       <SelectField
@@ -263,6 +264,9 @@ export function Options({ spec, onChange }: { spec: GroupSpec; onChange: (change
         onChange={(value) => onChange({ driftPolicy: value ? 'Mend' : 'Report' })}
       />
       <ScheduleFields value={spec.testSchedule} onChange={(testSchedule) => onChange({ testSchedule })} />
+      {(spec.snapshots || !usesDrbdOperator(state)) && (
+        <SnapshotFields value={spec.snapshots} onChange={(snapshots) => onChange({ snapshots })} />
+      )}
     </Form>
   );
 }

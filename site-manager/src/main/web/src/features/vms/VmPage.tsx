@@ -7,12 +7,14 @@ import { NotFound, Panel, View } from '../../components/View';
 import { useDeployment } from '../../feed/context';
 import { parseTime } from '../../lib/format';
 import type { Group } from '../../model/group';
+import { usesDrbdOperator } from '../../model/state';
 import type { Vm } from '../../model/vm';
 import { FindingList } from '../findings/FindingList';
 import { LastTest } from '../groups/cells';
 import { useGroupDetails } from '../groups/details';
 import { Disks } from '../groups/Disks';
 import { HistoryTable } from '../operations/HistoryTable';
+import { Snapshots } from './Snapshots';
 import { useProtect } from './useProtect';
 
 function Protection({ vm, group }: { vm: Vm; group: Group }) {
@@ -30,6 +32,9 @@ function Protection({ vm, group }: { vm: Vm; group: Group }) {
       <Loaded query={query} what="the disks">
         {() => <Disks group={group} members={member ? [member] : []} />}
       </Loaded>
+      {details && !usesDrbdOperator(state) && (
+        <Snapshots vm={vm} times={member?.snapshots ?? []} isScheduled={!!details.current.object.spec.snapshots} />
+      )}
       <Panel title="Failovers">
         <HistoryTable
           failovers={state.failovers.filter(
