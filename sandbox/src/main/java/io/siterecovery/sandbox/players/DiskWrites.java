@@ -86,6 +86,11 @@ public final class DiskWrites implements WriteLog {
     bootDisks.copy(from, to);
   }
 
+  /** Records a loss that DRBD does not notice. */
+  synchronized void corrupted(String how) {
+    lost.add(how);
+  }
+
   @Override
   public synchronized long of(String vm) {
     account(vm);

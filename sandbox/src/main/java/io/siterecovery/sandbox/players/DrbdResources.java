@@ -137,6 +137,12 @@ public final class DrbdResources {
     }
   }
 
+  Optional<Options> options(String resource) {
+    synchronized (kernels) {
+      return Optional.ofNullable(kernels.resources.get(resource)).map(found -> found.options);
+    }
+  }
+
   /** Sizes of a resource's volumes, by number. */
   List<Long> sizesKib(String resource) {
     synchronized (kernels) {

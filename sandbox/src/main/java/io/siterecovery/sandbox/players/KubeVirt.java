@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import io.siterecovery.model.ResourceKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,14 @@ final class KubeVirt {
   static final ResourceDefinitionContext VM = kind("VirtualMachine", "virtualmachines");
   static final ResourceDefinitionContext VMI =
       kind("VirtualMachineInstance", "virtualmachineinstances");
+  static final ResourceDefinitionContext SNAPSHOT =
+      new ResourceDefinitionContext.Builder()
+          .withGroup(ResourceKind.VM_SNAPSHOT.group())
+          .withVersion(ResourceKind.VM_SNAPSHOT.version())
+          .withKind(ResourceKind.VM_SNAPSHOT.kind())
+          .withPlural(ResourceKind.VM_SNAPSHOT.plural())
+          .withNamespaced(true)
+          .build();
   static final ResourceDefinitionContext MIGRATION =
       kind("VirtualMachineInstanceMigration", "virtualmachineinstancemigrations");
 

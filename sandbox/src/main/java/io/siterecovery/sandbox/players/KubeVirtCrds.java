@@ -40,6 +40,15 @@ final class KubeVirtCrds {
             plain(ResourceKind.CLUSTER_INSTANCETYPE, "vmclusterinstancetype"),
             plain(ResourceKind.LIVE_MIGRATION, "vmim"),
             plain(ResourceKind.VM_RESTORE, "vmrestore"),
+            crd(
+                ResourceKind.VM_SNAPSHOT,
+                List.of("vmsnapshot"),
+                Map.of("status", Map.of()),
+                Stream.of(
+                    column("SourceName", "string", ".spec.source.name", 0),
+                    column("Phase", "string", ".status.phase", 0),
+                    column("ReadyToUse", "boolean", ".status.readyToUse", 0))),
+            plain(ResourceKind.VM_SNAPSHOT_CONTENT, "vmsnapshotcontent"),
             plain(ResourceKind.PREFERENCE, "vmpref"),
             plain(ResourceKind.CLUSTER_PREFERENCE, "vmcp"),
             plain(ResourceKind.NETWORK_ATTACHMENT, "net-attach-def"));
@@ -52,6 +61,8 @@ final class KubeVirtCrds {
             ResourceKind.KUBEVIRT,
             ResourceKind.LIVE_MIGRATION,
             ResourceKind.VM_RESTORE,
+            ResourceKind.VM_SNAPSHOT,
+            ResourceKind.VM_SNAPSHOT_CONTENT,
             ResourceKind.INSTANCETYPE,
             ResourceKind.CLUSTER_INSTANCETYPE,
             ResourceKind.PREFERENCE,

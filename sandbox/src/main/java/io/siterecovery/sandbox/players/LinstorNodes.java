@@ -28,6 +28,9 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
   private final Set<String> destroyed = new HashSet<>();
   private final Map<String, Map<String, String>> origins = new ConcurrentHashMap<>();
 
+  /** For a restored resource, the site at which its resource group places a tie-breaker. */
+  private final Map<String, String> tieBreakerSites = new ConcurrentHashMap<>();
+
   LinstorNodes(DrbdKernels kernels) {
     this.kernels = kernels;
   }
@@ -52,6 +55,15 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
             namespace,
             "Aux/csi.storage.k8s.io/pvc/name",
             claim));
+  }
+
+  void inheritTieBreaker(String original, String copy) {
+    synchronized (kernels) {
+      Optional.ofNullable(kernels.resources.get(original)).stream()
+          .flatMap(resource -> resource.replicas.stream())
+          .filter(replica -> !replica.diskful && !replica.client)
+          .forEach(replica -> tieBreakerSites.put(copy, kernels.nodes.get(replica.node).site));
+    }
   }
 
   /** The properties that the CSI driver gave a resource definition. */
@@ -197,7 +209,7 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
     } else {
       resource.bringUp(added);
     }
-    addTieBreaker(resource, kernels.nodes.get(node).site);
+    addTieBreaker(resource, tieBreakerSites.getOrDefault(name, kernels.nodes.get(node).site));
     return Optional.empty();
   }
 

@@ -11,8 +11,10 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -65,8 +67,21 @@ public final class LinstorRest implements ProxiedService {
               .put("reason", "ServiceUnavailable")
               .put("message", "no endpoints available for service \"linstor-controller\""));
 
+  private static final String DEFAULT_GROUP = "DfltRscGrp";
+  private static final String CLASS_GROUP = "sc-replicated";
+  private static final String FIRST_NODE = "Linstor/Drbd/InitialUptoDateOn";
+
+  /**
+   * @param properties those that the resource definition had
+   */
   private record Snapshot(
-      String name, String resource, List<String> nodes, boolean successful, List<Long> kib) {}
+      String name,
+      String resource,
+      List<String> nodes,
+      boolean successful,
+      List<Long> kib,
+      Instant at,
+      JsonNode properties) {}
 
   private final DrbdWorld drbd;
   private final Duration pause;
@@ -76,10 +91,16 @@ public final class LinstorRest implements ProxiedService {
   /** Resource definitions that were created here, with the sizes of their volumes. */
   private final Map<String, List<Long>> definitions = new TreeMap<>();
 
+  private final Map<String, String> groups = new TreeMap<>();
+
+  /** The value of {@link #FIRST_NODE} for each restored resource. */
+  private final Map<String, String> firstNodes = new TreeMap<>();
+
   private final AtomicReference<InjectedFault> fault = new AtomicReference<>(InjectedFault.NONE);
   private final WritePauses pauses = new WritePauses();
   private volatile LinstorCallListener callListener = (_, _) -> {};
   private volatile Predicate<String> hanging = _ -> false;
+  private volatile long freeKib = FREE_KIB;
 
   /**
    * Begins without snapshots.
@@ -109,6 +130,11 @@ public final class LinstorRest implements ProxiedService {
     hanging = calls;
   }
 
+  /** Sets how much of each storage pool is free. */
+  public void setFreePercent(int percent) {
+    freeKib = FREE_KIB / 100 * percent;
+  }
+
   /** Stops the controller abruptly. Calls in progress get no response. */
   public void die() {
     drbd.setController(false);
@@ -135,6 +161,7 @@ public final class LinstorRest implements ProxiedService {
   /** Copies that LINSTOR's hourly balancing would give the second replica of DfltRscGrp. */
   public synchronized List<String> dueForBalancing() {
     return definitions.keySet().stream()
+        .filter(copy -> DEFAULT_GROUP.equals(groups.get(copy)))
         .filter(
             copy -> !described(copy).at("/props/BalanceResourcesEnabled").asText().equals("false"))
         .toList();
@@ -206,7 +233,8 @@ public final class LinstorRest implements ProxiedService {
               .put("storage_pool_name", POOL)
               .put("node_name", node)
               .put("provider_kind", "LVM_THIN")
-              .put("free_capacity", FREE_KIB)
+              .put("free_capacity", freeKib)
+              .put("total_capacity", FREE_KIB)
               .put("supports_snapshots", true);
         }
       }
@@ -247,6 +275,13 @@ public final class LinstorRest implements ProxiedService {
     ObjectNode json = JSON.objectNode().put("name", snapshot.name());
     json.put("resource_name", snapshot.resource());
     snapshot.nodes().forEach(json.putArray("nodes")::add);
+    ArrayNode copies = json.putArray("snapshots");
+    for (String node : snapshot.nodes()) {
+      copies
+          .addObject()
+          .put("node_name", node)
+          .put("create_timestamp", snapshot.at().toEpochMilli());
+    }
     json.putArray("flags").add(snapshot.successful() ? "SUCCESSFUL" : "FAILED_DEPLOYMENT");
     ArrayNode volumes = json.putArray("volume_definitions");
     for (int number = 0; number < snapshot.kib().size(); number++) {
@@ -285,10 +320,7 @@ public final class LinstorRest implements ProxiedService {
           drbd.resources().replicas(request.path("resource_name").asText())) {
         resyncs |=
             drbd.linstor().isOnline(replica.node())
-                && request
-                    .path("nodes")
-                    .valueStream()
-                    .anyMatch(n -> n.asText().equals(replica.node()))
+                && nodesOf(request).contains(replica.node())
                 && !replica.disk().equals("UpToDate");
       }
     }
@@ -297,11 +329,17 @@ public final class LinstorRest implements ProxiedService {
       for (JsonNode request : requests) {
         String resource = request.path("resource_name").asText();
         String name = request.path("name").asText();
-        List<String> nodes = request.path("nodes").valueStream().map(JsonNode::asText).toList();
-        drbd.writes().bootDisks.copy(DrbdOperator.contentOf(resource), key(resource, name));
+        drbd.writes().copy(DrbdOperator.contentOf(resource), key(resource, name));
         snapshots.put(
             key(resource, name),
-            new Snapshot(name, resource, nodes, !fails, drbd.resources().sizesKib(resource)));
+            new Snapshot(
+                name,
+                resource,
+                nodesOf(request),
+                !fails,
+                drbd.resources().sizesKib(resource),
+                Instant.now(),
+                described(resource).path("props")));
       }
     }
     (fails ? resources.subList(0, 1) : resources).forEach(resource -> suspend(resource, false));
@@ -312,6 +350,16 @@ public final class LinstorRest implements ProxiedService {
       return refused(500, 998, "Failed to create snapshot of file volume");
     }
     return now == InjectedFault.ANSWER_LOST ? LOST : done(201);
+  }
+
+  /** Without a list, a snapshot is taken on every online node that has a disk. */
+  private List<String> nodesOf(JsonNode request) {
+    return request.has("nodes")
+        ? request.path("nodes").valueStream().map(JsonNode::asText).toList()
+        : drbd.resources().replicas(request.path("resource_name").asText()).stream()
+            .filter(replica -> replica.diskful() && drbd.linstor().isOnline(replica.node()))
+            .map(ReplicaState::node)
+            .toList();
   }
 
   private void suspend(String resource, boolean suspended) {
@@ -333,15 +381,19 @@ public final class LinstorRest implements ProxiedService {
       JsonNode requested = request.body().path("resource_definition");
       String name = requested.path("name").asText();
       synchronized (this) {
+        if (exists(name)) {
+          return refused(
+              500, 501, "A resource definition with the name '" + name + "' already exists.");
+        }
         definitions.put(name, List.of());
+        groups.put(name, requested.path("resource_group_name").asText(DEFAULT_GROUP));
         override(name, requested.path("props"));
       }
       return done(201);
     }
     String resource = path.get(1);
     if (request.method().equals("POST") && path.getLast().equals("resources")) {
-      return command(
-          201, "resource", "create", request.body().at("/0/resource/node_name").asText(), resource);
+      return addReplica(resource, request.body().at("/0/resource/node_name").asText());
     }
     if (path.size() > 2) {
       return inside(request, resource, path.subList(2, path.size()));
@@ -360,12 +412,32 @@ public final class LinstorRest implements ProxiedService {
     };
   }
 
+  /**
+   * A restored volume still names the first node of its original, and its bitmap is outdated. So
+   * unless both are corrected, a new replica lacks data and is UpToDate all the same.
+   */
+  private synchronized Response addReplica(String resource, String node) {
+    String first = firstNodes.get(resource);
+    boolean isSound =
+        first == null
+            || (described(resource).path("props").path("DrbdOptions/ForceInitialSync").asBoolean()
+                && drbd.resources().replicas(resource).stream()
+                    .anyMatch(
+                        replica -> replica.diskful() && replica.node().equalsIgnoreCase(first)));
+    Response response = command(201, "resource", "create", node, resource);
+    if (!isSound && response.code() == 201) {
+      drbd.writes().corrupted("the new replica of %s on %s lacks data".formatted(resource, node));
+    }
+    return response;
+  }
+
   private synchronized boolean exists(String resource) {
     return definitions.containsKey(resource) || drbd.resources().exists(resource);
   }
 
   private synchronized ObjectNode described(String resource) {
     ObjectNode found = JSON.objectNode().put("name", resource);
+    found.put("resource_group_name", groups.getOrDefault(resource, CLASS_GROUP));
     ObjectNode props = found.putObject("props");
     drbd.linstor().origin(resource).forEach(props::put);
     properties.getOrDefault(resource, Map.of()).forEach(props::put);
@@ -403,15 +475,15 @@ public final class LinstorRest implements ProxiedService {
     }
     drbd.resources().delete(resource);
     definitions.remove(resource);
+    groups.remove(resource);
+    firstNodes.remove(resource);
     properties.remove(resource);
     return done(200);
   }
 
   private synchronized Response inside(Request request, String resource, List<String> path) {
     if (path.getFirst().equals("volume-definitions")) {
-      ArrayNode volumes = JSON.arrayNode();
-      definitions.getOrDefault(resource, List.of()).forEach(_ -> volumes.addObject());
-      return new Response(200, volumes);
+      return volumeDefinitions(request, resource);
     }
     String key = key(resource, path.get(1));
     if (path.getFirst().equals("snapshots")) {
@@ -436,7 +508,32 @@ public final class LinstorRest implements ProxiedService {
     if (!Set.copyOf(from.nodes()).containsAll(nodes)) {
       return refused(404, 315, "Snapshot not found on node");
     }
-    drbd.writes().bootDisks.copy(key, DrbdOperator.contentOf(copy));
+    restore(from, copy, nodes);
+    return done(200);
+  }
+
+  private Response volumeDefinitions(Request request, String resource) {
+    if (request.method().equals("PUT")) {
+      String node = request.body().path("override_props").path(FIRST_NODE).asText();
+      firstNodes.computeIfPresent(resource, (_, before) -> node.isEmpty() ? before : node);
+      return done(200);
+    }
+    ArrayNode volumes = JSON.arrayNode();
+    for (int number = 0; number < definitions.getOrDefault(resource, List.of()).size(); number++) {
+      volumes
+          .addObject()
+          .put("volume_number", number)
+          .putObject("props")
+          .put(FIRST_NODE, firstNodes.get(resource));
+    }
+    return new Response(200, volumes);
+  }
+
+  /** The copy gets the original's properties, and the DRBD options of its own resource group. */
+  private void restore(Snapshot from, String copy, List<String> nodes) {
+    drbd.writes().copy(key(from.resource(), from.name()), DrbdOperator.contentOf(copy));
+    override(copy, from.properties());
+    firstNodes.put(copy, from.nodes().getFirst().toUpperCase(Locale.ROOT));
     drbd.resources()
         .create(
             new ResourceDefinition(
@@ -444,8 +541,11 @@ public final class LinstorRest implements ProxiedService {
                 from.kib().stream().map(kib -> kib * 1024).toList(),
                 nodes,
                 List.of(),
-                new Options(Protocol.C, Quorum.OFF)));
-    return done(200);
+                drbd.resources()
+                    .options(from.resource())
+                    .filter(_ -> CLASS_GROUP.equals(groups.get(copy)))
+                    .orElse(new Options(Protocol.C, Quorum.OFF))));
+    drbd.linstor().inheritTieBreaker(from.resource(), copy);
   }
 
   private static String key(String resource, String snapshot) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.sandbox.kubernetes.admission.AdmissionWebhook;
 import io.siterecovery.sandbox.kubernetes.admission.Attributes;
 import io.siterecovery.sandbox.kubernetes.api.ApiError;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -32,6 +33,9 @@ record VirtWebhooks(BooleanSupplier isUp) implements AdmissionWebhook {
     }
     JsonNode before = write.before();
     JsonNode after = write.object();
+    if (isVm && before != null && after != null && write.subresource().isEmpty()) {
+      requireUnlocked(before, after);
+    }
     if (isVm
         && before != null
         && after != null
@@ -45,6 +49,21 @@ record VirtWebhooks(BooleanSupplier isUp) implements AdmissionWebhook {
           "Invalid",
           "admission webhook \"%s\" denied the request: the Matcher Name has been updated without updating the RevisionName"
               .formatted(webhook));
+    }
+  }
+
+  private static void requireUnlocked(JsonNode before, JsonNode after) {
+    JsonNode snapshot = before.at("/status/snapshotInProgress");
+    for (String field :
+        List.of("/spec/template/spec/volumes", "/spec/running", "/spec/runStrategy")) {
+      if (snapshot.isTextual() && !before.at(field).equals(after.at(field))) {
+        throw new ApiError(
+            422,
+            "Invalid",
+            "admission webhook \"virtualmachine-validator.kubevirt.io\" denied the request: Cannot update vm %s until snapshot %s completes"
+                .formatted(
+                    field.endsWith("volumes") ? "disks or volumes" : "running state", snapshot));
+      }
     }
   }
 

@@ -71,6 +71,7 @@ public final class WorkloadPlayers implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("players").factory());
+  private volatile Optional<VmSnapshotPlayer> snapshots = Optional.empty();
   private boolean responded = true;
   private volatile long actsFrom = System.nanoTime();
   private volatile long virtApiFrom = System.nanoTime();
@@ -142,6 +143,19 @@ public final class WorkloadPlayers implements AutoCloseable {
     server.admitBy(new VirtWebhooks(isUp));
   }
 
+  /** Installs a VolumeSnapshotClass, and takes VirtualMachineSnapshots through LINSTOR. */
+  public void serveSnapshots(LinstorRest linstor) {
+    try {
+      VmSnapshotPlayer.install(api);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while installing the snapshot API", e);
+    }
+    snapshots = Optional.of(new VmSnapshotPlayer(api, view, linstor, timer));
+  }
+
   /** Takes virt-api down for a time from now, as after a power cut. Zero ends an outage. */
   public void interruptVirtApi(Duration outage) {
     virtApiFrom = System.nanoTime() + outage.toNanos();
@@ -162,6 +176,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     timer.shutdownNow();
     List.of(vms, statuses, storage, nodes, jobs, endpoints, fills).forEach(WorkQueue::close);
     jobPlayer.close();
+    snapshots.ifPresent(VmSnapshotPlayer::close);
     view.close();
     api.close();
   }
@@ -196,6 +211,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                   if (now && !responded) {
                     log.atInfo().addKeyValue("site", site).log("the API server is reachable again");
                     view.restart();
+                    snapshots.ifPresent(VmSnapshotPlayer::restart);
                   }
                   responded = now;
                   return now;

@@ -164,10 +164,10 @@ final class World {
       Hardware hardware =
           new Hardware(clusters, drbd, cleanup, site -> Optional.ofNullable(players.get(site)));
       this.hardware = hardware;
-      startMachines(clusters, drbd);
       if (drbd instanceof DrbdWorld model) {
         startLinstor(clusters, model);
       }
+      startMachines(clusters, drbd);
       if (tenants.deployments().stream().anyMatch(Deployment::usesDrbdOperator)) {
         startDrbdOperator();
       }
@@ -242,6 +242,9 @@ final class World {
     players.put(site, started);
     if (clusters instanceof EmbeddedClusters embedded) {
       started.serveVirtApi(embedded.server(site));
+    }
+    if (linstor != null) {
+      started.serveSnapshots(linstor);
     }
   }
 

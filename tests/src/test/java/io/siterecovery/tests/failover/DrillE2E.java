@@ -51,7 +51,8 @@ class DrillE2E {
                   "Run a planned failover",
                   "Run a test failover",
                   "Recover from a site loss",
-                  "Fail back");
+                  "Fail back",
+                  "Restore last night's data");
 
       assertThat(output)
           .containsSubsequence(
@@ -59,7 +60,9 @@ class DrillE2E {
               "Plan shop starts default/crm, then default/shop, then production/front",
               "Created run site-emergency-",
               "11 of 11 VMs recovered",
-              "11 of 11 VMs failed back")
+              "11 of 11 VMs failed back",
+              "--switch-to root=vm-database-disk",
+              "VM vm-database is running on cluster1")
           .doesNotContain("drbdadm", "awaiting confirmation");
       theExamplePlanRunsAndItsReportMatchesTheEvent(state);
     } finally {

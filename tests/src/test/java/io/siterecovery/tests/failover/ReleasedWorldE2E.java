@@ -59,6 +59,7 @@ class ReleasedWorldE2E {
       takesOver(own, RECORDED, ALL_VMS);
       finishesTheRun(own);
       assertThat(earlierRun(own)).isEqualTo("Completed 2");
+      takesSnapshots(own);
     }
   }
 
@@ -114,6 +115,18 @@ class ReleasedWorldE2E {
         "released-boots",
         "database-primary");
     assertThat(in.world.drbd().doubleUses()).isEmpty();
+  }
+
+  /** A group of format 10 gets the fields of format 11. That is no conflict with its copy. */
+  private static void takesSnapshots(FailoverWorld in) {
+    String schedule = "{\"spec\":{\"snapshots\":{\"cron\":\"0 3 * * *\"}}}";
+    in.primary.ok("patch", "pg", "steady", "-n", NAMESPACE, "--type=merge", "-p", schedule);
+    NetworkSetup.eventually(
+        () -> in.dr.field("pg", "steady", NAMESPACE, "{.spec.snapshots} {.status}"),
+        "\"keep\":7",
+        "lastSnapshot",
+        "each VM has a recent snapshot");
+    NetworkSetup.condition(in.primary, NAMESPACE, "steady", "ReadyForFailover", "Ready:");
   }
 
   /** The state and the report version of the run that had finished before the upgrade. */

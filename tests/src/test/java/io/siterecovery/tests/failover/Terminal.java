@@ -27,7 +27,7 @@ final class Terminal {
       pgctl() {
           case $1 in
               failover) command pgctl "$@" --force --accept-loss ;;
-              failback) command pgctl "$@" --yes ;;
+              failback | restore) command pgctl "$@" --yes ;;
               *) command pgctl "$@" ;;
           esac
       }
