@@ -31,7 +31,9 @@ import java.util.stream.Collectors;
  */
 public final class PausedWrites implements Capability {
 
-  /** A snapshot rarely pauses writes for longer. A failover does not wait for that. */
+  /**
+   * A snapshot rarely pauses writes for longer, and calls during it would only slow LINSTOR down.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -86,7 +88,7 @@ public final class PausedWrites implements Capability {
     Pause pause =
         pauses.computeIfAbsent(
             group, _ -> new Pause(now, new WriteResumption(runtime::now), new HashSet<>()));
-    if (observed.operation().isPresent() || now.isAfter(pause.since().plus(PATIENCE))) {
+    if (now.isAfter(pause.since().plus(PATIENCE))) {
       pause.resumed().addAll(paused);
       pause.calls().resume(linstor, paused, paused::contains);
     }

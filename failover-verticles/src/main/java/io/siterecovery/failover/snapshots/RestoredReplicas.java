@@ -64,7 +64,7 @@ public final class RestoredReplicas implements Capability {
 
   @Override
   public void enqueue(GroupId group) {
-    if (!services.tenant().usesDrbdOperator() && !services.views().isInOperation(group)) {
+    if (services.view().hasRestoredDisks() && !services.views().isInOperation(group)) {
       queue.enqueueAfter(group, DEBOUNCE);
     }
   }

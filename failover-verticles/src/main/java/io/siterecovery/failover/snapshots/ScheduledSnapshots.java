@@ -134,6 +134,10 @@ public final class ScheduledSnapshots implements Capability {
       Instant latest = runtime.now().plus(SnapshotStore.LIST_INTERVAL).plus(POLL_INTERVAL);
       return schedule.times().next(runtime.now()).filter(latest::isAfter).orElse(latest);
     }
+    Optional<String> holdup = holdup(group, schedule);
+    if (holdup.isPresent()) {
+      return waitFor(group, holdup.get());
+    }
     line.add(group);
     return line.getFirst().equals(group) ? takeOne(group, schedule) : runtime.now().plus(RECHECK);
   }
@@ -144,8 +148,8 @@ public final class ScheduledSnapshots implements Capability {
     Optional<String> first = Optional.empty();
     for (Member vm : policy.due()) {
       Optional<String> holdup =
-          holdup(group, schedule)
-              .or(() -> policy.holdup(vm))
+          policy
+              .holdup(vm)
               .or(() -> askLinstor(group, policy.resources(vm)))
               // A failover or a test may have begun during those calls.
               .or(() -> holdup(group, schedule));
@@ -162,14 +166,16 @@ public final class ScheduledSnapshots implements Capability {
   }
 
   private Optional<String> holdup(GroupId group, Schedule schedule) {
-    boolean isBusy =
-        views.groups().stream().anyMatch(views::isInOperation)
-            || services.store(TypedKind.TEST_FAILOVER).cachedEverywhere().stream()
-                .flatMap(test -> test.readableStatus().stream())
-                .anyMatch(status -> status.cluster() != null && status.result() == null);
     return policy(group, schedule)
         .holdup()
-        .or(() -> Optional.of("a failover or a test is in progress").filter(_ -> isBusy));
+        .or(() -> Optional.of("a failover or a test is in progress").filter(_ -> isBusy()));
+  }
+
+  private boolean isBusy() {
+    return views.groups().stream().anyMatch(views::isInOperation)
+        || services.store(TypedKind.TEST_FAILOVER).cachedEverywhere().stream()
+            .flatMap(test -> test.readableStatus().stream())
+            .anyMatch(status -> status.cluster() != null && status.result() == null);
   }
 
   private Instant waitFor(GroupId group, String why) {

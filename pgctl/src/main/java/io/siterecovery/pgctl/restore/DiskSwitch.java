@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.common.Restores;
 import io.siterecovery.common.SiteVms;
-import io.siterecovery.model.FencingAnnotation;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DataVolumeTemplates;
 import io.siterecovery.model.definition.RunStrategy;
@@ -52,7 +51,8 @@ record DiskSwitch(
       ObjectNode now = read();
       if (isMeantToRun(now)) {
         PowerEdits.halt(now);
-        now.withObject("/metadata/annotations").put(Restores.HOLD, Long.toString(epoch(now)));
+        now.withObject("/metadata/annotations")
+            .put(Restores.HOLD, Long.toString(ProtectedVm.epochOf(now)));
         write(now);
       } else if (hasGuest()) {
         if (!awaitStop()) {
@@ -81,7 +81,7 @@ record DiskSwitch(
 
   private ObjectNode read() {
     ObjectNode now = (ObjectNode) vm.api().get(path());
-    if (epoch(now) != vm.token().epoch()) {
+    if (vm.isOvertakenIn(now)) {
       throw refusal(
           "the disks were not switched, because a failover has begun. Run this command again when it has finished");
     }
@@ -119,7 +119,7 @@ record DiskSwitch(
     }
     DataVolumeTemplates.removeUnused(now, before);
     JsonNode hold = now.withObject("/metadata/annotations").remove(Restores.HOLD);
-    boolean starts = hold != null && hold.asText().equals(Long.toString(epoch(now)));
+    boolean starts = hold != null && hold.asText().equals(Long.toString(ProtectedVm.epochOf(now)));
     if (starts) {
       PowerEdits.start(now);
     }
@@ -142,7 +142,7 @@ record DiskSwitch(
   private boolean awaitStop() {
     return await(
             "waiting for VM %s to shut down",
-            now -> !GroupAtSite.isHalted(now) || epoch(now) != vm.token().epoch() || !hasGuest())
+            now -> !GroupAtSite.isHalted(now) || vm.isOvertakenIn(now) || !hasGuest())
         .isPresent();
   }
 
@@ -151,7 +151,7 @@ record DiskSwitch(
     Optional<JsonNode> end =
         await(
             "waiting for VM %s to start",
-            now -> GroupAtSite.hasGuest(now) || epoch(now) != vm.token().epoch());
+            now -> GroupAtSite.hasGuest(now) || vm.isOvertakenIn(now));
     if (end.filter(GroupAtSite::hasGuest).isPresent()) {
       terminal.success("VM %s is running on %s".formatted(vm.name(), vm.site().name()));
       return Outcome.SUCCEEDED;
@@ -190,10 +190,6 @@ record DiskSwitch(
 
   private static boolean isStopped(JsonNode vm) {
     return vm.at("/status/printableStatus").asText().equals("Stopped");
-  }
-
-  private static long epoch(JsonNode vm) {
-    return ProtectedVm.tokenOf(vm).map(FencingAnnotation::epoch).orElse(-1L);
   }
 
   private String path() {

@@ -22,6 +22,7 @@ import java.util.Optional;
  * still reachable.
  *
  * @param object the VirtualMachine as it was when the command began
+ * @param token the newest that the VM has at either site
  * @param ownership is on the quorum cluster, so it is right even if a site's own status is old
  */
 record ProtectedVm(
@@ -55,7 +56,7 @@ record ProtectedVm(
             .filter(copy -> copy.site().name().equals(ownership.get().holder().at()))
             .findFirst()
             .orElse(copies.getFirst());
-    return new ProtectedVm(chosen.site(), chosen.vm(), zone.get(), chosen.token(), ownership.get());
+    return new ProtectedVm(chosen.site(), chosen.vm(), zone.get(), token, ownership.get());
   }
 
   /** The VM at each site that can be read, the one with the newest token first. */
@@ -91,7 +92,7 @@ record ProtectedVm(
         : failures.getFirst();
   }
 
-  static Optional<FencingAnnotation> tokenOf(JsonNode vm) {
+  private static Optional<FencingAnnotation> tokenOf(JsonNode vm) {
     return FencingAnnotation.parse(vm.at("/metadata/annotations").path(ApiGroups.CLAIM).asText());
   }
 
@@ -125,6 +126,16 @@ record ProtectedVm(
           "VM %s was not recovered by the last failover, so it may not start. Follow pgctl status, or add --copy-only to get the data"
               .formatted(name()));
     }
+  }
+
+  /** The epoch of the VM's fencing token at this site; -1 if it has none. */
+  static long epochOf(JsonNode vm) {
+    return tokenOf(vm).map(FencingAnnotation::epoch).orElse(-1L);
+  }
+
+  /** Whether a later state of the VM shows that a failover has begun. */
+  boolean isOvertakenIn(JsonNode later) {
+    return epochOf(later) != epochOf(object);
   }
 
   String name() {

@@ -3,8 +3,6 @@ package io.siterecovery.pgctl.restore;
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import io.siterecovery.common.Restores;
-import io.siterecovery.pgctl.cluster.ApiServer;
-import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.connection.Connection;
@@ -153,17 +151,7 @@ final class Restore {
 
   private Catalog catalog(List<VmDisk> disks) {
     LinstorClient linstor = new ReplicaRepair(clusters, vm.zone()).linstor();
-    List<String> online;
-    try {
-      online = linstor.onlineNodes();
-    } catch (Failure e) {
-      throw e.isRejection()
-          ? new Failure(
-              e.kind(),
-              e.sentence().replace(ApiServer.ROLE_HINT, "")
-                  + ". This command needs access to LINSTOR's API. Ask a cluster administrator to run it, or use KubeVirt's VirtualMachineRestore")
-          : e;
-    }
+    List<String> online = linstor.onlineNodes();
     Set<String> nodes = ReplicaRepair.nodesOf(vm.api());
     return new Catalog(linstor, DiskHistory.read(vm, disks, linstor, nodes), nodes, online);
   }

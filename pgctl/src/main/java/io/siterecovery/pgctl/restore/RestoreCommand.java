@@ -2,8 +2,10 @@ package io.siterecovery.pgctl.restore;
 
 import io.siterecovery.pgctl.cli.Seconds;
 import io.siterecovery.pgctl.cli.UsageError;
+import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.connection.Connection;
+import io.siterecovery.pgctl.operation.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,14 +96,27 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new UsageError("--switch-to names its own disks, so leave out --disk");
     }
     clusters.useShortTimeout();
+    try {
+      return run().code();
+    } catch (Failure e) {
+      throw e.kind() == Failure.Kind.FORBIDDEN
+          ? new Failure(
+              e.kind(),
+              e.sentence().replace(ApiServer.ROLE_HINT, "")
+                  + ". This command needs access to PersistentVolumes and to LINSTOR's API. Ask a cluster administrator to run it, or use KubeVirt's VirtualMachineRestore")
+          : e;
+    }
+  }
+
+  private Outcome run() {
     ProtectedVm vm = ProtectedVm.find(clusters, name);
     Map<String, String> claims = selected(vm);
     Restore restore = new Restore(clusters, vm, yes, Duration.ofSeconds(timeout));
     if (!switchTo.isEmpty()) {
-      return restore.switchTo(switchTo).code();
+      return restore.switchTo(switchTo);
     }
     List<VmDisk> found = VmDisk.read(vm, claims);
-    return (at == null ? restore.list(found) : restore.restore(found, at, copyOnly)).code();
+    return at == null ? restore.list(found) : restore.restore(found, at, copyOnly);
   }
 
   private Map<String, String> selected(ProtectedVm vm) {

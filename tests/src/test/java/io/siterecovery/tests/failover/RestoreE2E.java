@@ -288,6 +288,24 @@ class RestoreE2E {
   }
 
   @Test
+  void a_group_that_was_started_elsewhere_without_the_control_plane_is_refused() {
+    SnapshottedVm vm = SnapshottedVm.protect(in, "frozen", TWO_SITES);
+    vm.firstSnapshot();
+    in.dr.ok(
+        "annotate",
+        "--overwrite",
+        "vm",
+        "frozen",
+        "-n",
+        NAMESPACE,
+        "siterecovery.trilio.io/claim=prod/production.frozen/101/0");
+
+    assertThat(new PgctlPrompt(in.world).type(vm.command("--at latest --yes")).text())
+        .contains("group production/frozen is frozen");
+    assertThat(copies(vm)).isEmpty();
+  }
+
+  @Test
   void references_that_a_tenant_can_write_reach_no_other_namespace() {
     in.world.addVm("default", "payroll", DiskLayout.parse(TWO_SITES));
     eventually(() -> phase(in.primary, "default", "payroll"), "Running");

@@ -74,6 +74,9 @@ class LinstorIT {
         "CiliumClusterwideNetworkPolicy",
         "ciliumclusterwidenetworkpolicies",
         "cilium.io/v2");
+    // Only the primary site has the snapshot API, and neither has its controller.
+    define(
+        "cluster1", "VolumeSnapshotClass", "volumesnapshotclasses", "snapshot.storage.k8s.io/v1");
     for (int site = 0; site < 2; site++) {
       WorkloadPlayers.installCrds(SERVERS.get(site).administrator("players"));
       String uid =
@@ -156,7 +159,10 @@ class LinstorIT {
   @Test
   @Order(4)
   void the_playbook_installs_one_linstor_cluster_on_three_clusters() throws Exception {
-    assertThat(playbook("")).contains("Pods on cluster3 can delete volumes");
+    assertThat(playbook(""))
+        .contains("Pods on cluster3 can delete volumes", "cluster2 has no CSI snapshot controller");
+    assertThat(field("cluster1", "volumesnapshotclass/linstor-csi-snapshot-class", ".driver"))
+        .isEqualTo("linstor.csi.linbit.com");
     assertThat(field("cluster1", "linstorsatelliteconfiguration/driver-toolkit", "..image"))
         .isEqualTo("mirror/toolkit:4");
     assertThat(field("cluster1", "adminnetworkpolicy/site-recovery-linstor", "..port"))
@@ -192,6 +198,8 @@ class LinstorIT {
     assertThat(preflight("Observing"))
         .contains("nodes ok", "satellites ok: 2 online", "tiebreaker ok", "rights ok")
         .contains("placement ok: storage class linstor-geo spreads replicas by Aux/site")
+        .contains("snapshots warning: no snapshot controller was found")
+        .contains("snapshots warning: the VolumeSnapshot API is not installed")
         .doesNotContain("placement warning", "affinity", "failed");
     SERVERS.forEach(server -> assertThat(server.refusals()).isEmpty());
   }

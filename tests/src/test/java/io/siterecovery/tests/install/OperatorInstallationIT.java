@@ -2,7 +2,9 @@ package io.siterecovery.tests.install;
 
 import static io.siterecovery.model.Release.VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.siterecovery.tests.clusters.EmbeddedCluster;
 import io.siterecovery.tests.clusters.RealCluster;
 import io.siterecovery.tests.clusters.TestCluster;
@@ -10,6 +12,7 @@ import io.siterecovery.tests.install.HelmCli.Release;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -44,7 +47,7 @@ class OperatorInstallationIT {
       """
       apiVersion: drbd.io/v1alpha1
       kind: DRBDVolume
-      metadata: {name: db, namespace: shop}
+      metadata: {name: db, namespace: shop, labels: {siterecovery.trilio.io/protected-vm: db}}
       spec: {sizeBytes: 1073741824, storageClassName: plain, role: Secondary, nodeId: 1}
       """;
 
@@ -100,11 +103,41 @@ class OperatorInstallationIT {
       assertThat(user.type("kubectl get pv -o jsonpath='{.items[*].spec.local.path}'"))
           .isEqualTo("/dev/drbd7000");
 
+      if (RealCluster.isAvailable()) {
+        refusesRestores(user, cluster);
+      }
       user.type("kubectl delete drbdvolume db -n shop --wait=false");
       user.type("kubectl wait --for=delete pvc/db-drbd -n shop --timeout=300s");
       assertThat(user.type("kubectl get pvc -n shop")).contains("db-backing");
       assertThat(cluster.refusals()).isEmpty();
     }
+  }
+
+  /** The embedded API server takes only ConfigMaps as the parameters of a policy. */
+  private static void refusesRestores(HelmCli user, TestCluster cluster) throws Exception {
+    WorkloadPlayers.installCrds(cluster.administrator("players"));
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () -> user.type(creation("Restore", "target: {name: db}")),
+            answer -> answer.contains("a restore could delete them"));
+    assertThat(user.type(creation("Restore", "target: {name: new}"))).contains("created");
+    assertThat(user.type(creation("Restore", "target: {name: new}, volumeRestorePolicy: InPlace")))
+        .contains("an InPlace restore could delete one");
+    assertThat(user.type(creation("Snapshot", "source: {name: db}")))
+        .contains("the snapshot will not contain them", "created");
+  }
+
+  private static String creation(String kind, String spec) {
+    return """
+        kubectl create --dry-run=server -n shop -f - 2>&1 <<END || true
+        apiVersion: snapshot.kubevirt.io/v1beta1
+        kind: VirtualMachine%s
+        metadata: {name: a}
+        spec: {%s}
+        END
+        """
+        .formatted(kind, spec);
   }
 
   private void apply(HelmCli user, String manifest) throws Exception {

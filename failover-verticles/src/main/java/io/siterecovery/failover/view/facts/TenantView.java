@@ -1,5 +1,6 @@
 package io.siterecovery.failover.view.facts;
 
+import io.siterecovery.common.Restores;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.LauncherPodFact;
@@ -55,6 +56,7 @@ public final class TenantView {
   private final ViewLag lag;
   private Optional<Outage.Kafka> kafkaOutage = Optional.empty();
   private boolean heartbeatsAwaited;
+  private boolean hasRestoredDisks;
   private long version;
   private long factsVersion;
   private long disksVersion;
@@ -245,6 +247,11 @@ public final class TenantView {
     }
   }
 
+  /** Whether a node has ever reported a disk that {@code pgctl restore} made. */
+  public boolean hasRestoredDisks() {
+    return hasRestoredDisks;
+  }
+
   public Stream<SnapshotObservation.Snapshot> snapshotsInProgress() {
     return snapshots.values().stream().flatMap(of -> of.inProgress().stream());
   }
@@ -270,6 +277,7 @@ public final class TenantView {
     version++;
     factsVersion++;
     disksVersion++;
+    hasRestoredDisks |= resource.startsWith(Restores.RESOURCE_PREFIX);
     Map<String, RoutedDrbdState> nodes = known.drbd.computeIfAbsent(resource, _ -> new TreeMap<>());
     String key = cluster + "/" + node;
     RoutedDrbdState before = nodes.get(key);
