@@ -121,11 +121,19 @@ record ProtectedVm(
           "VM %s cannot be read on %s, the active site of group %s. Fail the group over first, or add --copy-only to get the data on %s"
               .formatted(name(), now.holder().at(), group, site.name()));
     }
-    if (now.leftBehind() != null && now.leftBehind().contains(name())) {
+    if (isLeftBehindIn(now)) {
       throw refusal(
           "VM %s was not recovered by the last failover, so it may not start. Follow pgctl status, or add --copy-only to get the data"
               .formatted(name()));
     }
+  }
+
+  boolean mayRunHere() {
+    return site.name().equals(ownership.holder().at()) && !isLeftBehindIn(ownership);
+  }
+
+  private boolean isLeftBehindIn(GroupOwnershipSpec group) {
+    return group.leftBehind() != null && group.leftBehind().contains(name());
   }
 
   /** The epoch of the VM's fencing token at this site; -1 if it has none. */

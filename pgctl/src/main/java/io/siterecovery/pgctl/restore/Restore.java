@@ -116,7 +116,9 @@ final class Restore {
       terminal.println(
           "Attach these PVCs to another VM or a pod on %s. Delete them when you are done."
               .formatted(vm.site().name()));
-      terminal.println("To run the VM on them instead: " + switchCommand(claims));
+      if (vm.mayRunHere()) {
+        terminal.println("To run the VM on them instead: " + switchCommand(claims));
+      }
       return Outcome.SUCCEEDED;
     }
     return switchDisks(claims, markUsed);

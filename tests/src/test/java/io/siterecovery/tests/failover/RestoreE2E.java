@@ -92,6 +92,32 @@ class RestoreE2E {
   }
 
   @Test
+  void a_site_loss_during_the_first_sync_starts_nothing_and_leaves_the_snapshot_in_reach() {
+    SnapshottedVm vm = SnapshottedVm.protect(in, "halfway", TWO_SITES);
+    Point night = vm.firstSnapshot();
+    in.world.drbd().resyncRate(1);
+    vm.restore("--yes --at " + night.time());
+    eventually(() -> vm.claim(in.dr), "halfway-disk-2");
+    in.world.powerOff("cluster1");
+    try {
+      eventually(() -> in.quorum.field("pz", "prod", "dr-prod", "{.status.verdicts}"), "SiteDown");
+      in.dr.apply(emergency(NAMESPACE, "halfway-lost", "halfway", true));
+      eventually(
+          () -> in.dr.field("failover", "halfway-lost", NAMESPACE, "{.status.phase}"), "Failed");
+      assertThat(vm.guest(in.dr)).isEmpty();
+
+      assertThat(vm.restore("--copy-only --yes --at " + night.time()))
+          .contains("on cluster2 to ", "Restored root into PVC")
+          .doesNotContain("--switch-to");
+    } finally {
+      in.world.drbd().resyncRate(200L << 20);
+      in.world.powerOn("cluster1");
+    }
+    vm.failOver(in.primary, in.dr);
+    vm.assertWentBackTo(night);
+  }
+
+  @Test
   void a_vm_is_restored_twice_and_goes_back_to_its_first_disk() {
     SnapshottedVm vm = SnapshottedVm.protect(in, "twice", TWO_SITES);
     Point night = vm.firstSnapshot();
@@ -136,7 +162,7 @@ class RestoreE2E {
     assertThat(copies(vm)).isEmpty();
 
     assertThat(pgctl.confirm(vm.command("--at latest --copy-only")).text())
-        .contains("Restored root into PVC copied-disk-2");
+        .contains("Restored root into PVC copied-disk-2", "--switch-to root=copied-disk-2");
     assertThat(copies(vm)).hasSize(1);
     assertThat(vm.guest(in.primary)).isEqualTo(guest);
     assertThat(vm.claim(in.primary)).isEqualTo("copied-disk");
