@@ -27,6 +27,10 @@ final class KubeVirtCrds {
   private static final Map<String, ?> FREE =
       Map.of("type", "object", "x-kubernetes-preserve-unknown-fields", true);
 
+  /** A real API server demands this for groups under k8s.io, and ignores it for the others. */
+  private static final Map<String, String> UNAPPROVED =
+      Map.of("api-approved.kubernetes.io", "unapproved, for the sandbox");
+
   private KubeVirtCrds() {}
 
   /** Returns when all are served. */
@@ -239,7 +243,7 @@ final class KubeVirtCrds {
         "kind",
         "CustomResourceDefinition",
         "metadata",
-        Map.of("name", kind.plural() + "." + kind.group()),
+        Map.of("name", kind.plural() + "." + kind.group(), "annotations", UNAPPROVED),
         "spec",
         Map.of(
             "group",
