@@ -30,7 +30,7 @@
   </modules>
 
   <properties>
-    <!-- The product's version. After changing it, regenerate the charts' files (see docs/contributing.md). -->
+    <!-- The product's version. After changing it, regenerate the charts' files (see docs/internals/contributing.md). -->
     <revision>0.2.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes jars, and therefore images, reproducible. -->

@@ -13,7 +13,7 @@ deployment_model: linstor
 install_storage: false
 # File or https URL of the manifest.yaml of a Piraeus release, 2.10 or later. Used on clusters without the Piraeus operator.
 piraeus_manifest: ""
-# two-sites, or tie-breaker for a third DRBD vote on the quorum cluster. See docs/linstor.md.
+# two-sites, or tie-breaker for a third DRBD vote on the quorum cluster. See docs/install/linstor.md.
 linstor_layout: two-sites
 # The storage pool on every node of both sites: an entry of Piraeus' storagePools, without its name.
 linstor_pool: {}
@@ -23,7 +23,7 @@ linstor_allowed_cidrs: []
 linstor_endpoint: ""
 # Set to false to let pods connect to LINSTOR's ports 3366 and 3370, which have no login.
 linstor_block_ports: true
-# On OpenShift: the Driver Toolkit image for each cluster that runs DRBD, by cluster name. See docs/openshift.md.
+# On OpenShift: the Driver Toolkit image for each cluster that runs DRBD, by cluster name. See docs/install/openshift.md.
 linstor_driver_toolkit: {}
 
 # The deployment to create and the namespaces it protects. If the list is empty, it covers all namespaces at both sites.

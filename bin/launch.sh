@@ -5,7 +5,7 @@ readonly jdk_version=25
 readonly kubectl_minor=28
 
 # Prints the help page of program $1 and exits if the arguments request help. Otherwise returns.
-# bin/help has a generated page for each program and subcommand: see docs/contributing.md.
+# bin/help has a generated page for each program and subcommand: see docs/internals/contributing.md.
 answer_help() {
     local page=$root/bin/help/$1 word asked=
     shift

@@ -1,5 +1,5 @@
 ---
-# Creates the deployment declaratively on the quorum cluster, as described in docs/gitops.md.
+# Creates the deployment declaratively on the quorum cluster, as described in docs/guides/gitops.md.
 - name: Create the deployment's namespace
   kubernetes.core.k8s:
     kubeconfig: "{{ kubeconfigs.quorum }}"

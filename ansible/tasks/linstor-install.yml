@@ -58,7 +58,7 @@
     unguarded: "{{ surveys | rejectattr('policy_file') | map(attribute='name') | list }}"
     say: >-
       WARNING: Pods on {{ unguarded | join(', ') }} can delete volumes through LINSTOR's ports 3366 and 3370, because the network
-      plugin has no cluster-wide policies that this playbook knows. Block the ports or set up TLS; see docs/linstor.md
+      plugin has no cluster-wide policies that this playbook knows. Block the ports or set up TLS; see docs/install/linstor.md
   when: linstor_block_ports | bool and unguarded | length > 0
 
 - name: Create the LINSTOR controller
@@ -116,7 +116,7 @@
   ansible.builtin.debug:
     msg: >-
       WARNING: {{ item.name }} has no CSI snapshot controller, so snapshots of its VMs save no disks. Install it, and run
-      this playbook again (see docs/restore.md)
+      this playbook again (see docs/guides/restore.md)
   loop: "{{ surveys | rejectattr('role', 'equalto', 'quorum') | rejectattr('has_snapshots') | list }}"
   loop_control: {label: "{{ item.name }}"}
 

@@ -12,7 +12,7 @@
     incomplete: "{{ sites | rejectattr('has_class') | map(attribute='name') | map('regex_replace', '$', not_extended) | list }}"
     not_extended: >-
       {{ ' ' }}has no LINSTOR storage class, and install_storage does not extend the LINSTOR that exists on
-      {{ existing | join(', ') }}. Apply the missing manifests from deploy/linstor yourself (see docs/linstor.md)
+      {{ existing | join(', ') }}. Apply the missing manifests from deploy/linstor yourself (see docs/install/linstor.md)
     satellites: "{{ surveys if linstor_layout == 'tie-breaker' else sites }}"
     names: "{{ satellites | map(attribute='nodes') | flatten }}"
     twice: "{% for name in names | unique | sort if names.count(name) > 1 %}{{ name }}{{ '' if loop.last else ', ' }}{% endfor %}"
@@ -42,7 +42,7 @@
       - wrong: "{{ without_piraeus | length > 0 and piraeus_manifest is not match('https://') and piraeus_manifest is not file }}"
         say: >-
           The Piraeus operator is not installed on {{ without_piraeus | join(', ') }}, and piraeus_manifest is not a file or an
-          https URL. Set it to the manifest.yaml of a Piraeus release, 2.10 or later (see docs/linstor.md)
+          https URL. Set it to the manifest.yaml of a Piraeus release, 2.10 or later (see docs/install/linstor.md)
       - wrong: "{{ quorum | selectattr('has_piraeus') | rejectattr('namespaces', 'contains', 'piraeus-datastore') | list | length > 0 }}"
         say: >-
           The Piraeus operator on {{ quorum_cluster }} is not in the namespace piraeus-datastore. Apply the manifests in

@@ -6,7 +6,7 @@
   vars:
     say: >-
       {{ cluster }} has no storage class with provisioner linstor.csi.linbit.com. Add -e install_storage=true to install
-      LINSTOR (see docs/linstor.md), or -e deployment_model=drbd-operator if the DRBD Operator replicates its disks
+      LINSTOR (see docs/install/linstor.md), or -e deployment_model=drbd-operator if the DRBD Operator replicates its disks
   when: not install_storage | bool and 'linstor.csi.linbit.com' not in classes.stdout
 
 - name: "Find the LINSTOR controller: {{ cluster }}"
@@ -27,7 +27,7 @@
   ansible.builtin.debug:
     msg: >-
       WARNING: The LINSTOR controller runs on {{ cluster }}. If that site fails, VMs cannot attach their disks at the
-      other site. Run the controller outside both sites (see docs/linstor.md)
+      other site. Run the controller outside both sites (see docs/install/linstor.md)
   when: linstor_controller.stdout | length > 0
 
 - name: "Find the LINSTOR satellites: {{ cluster }}"
@@ -48,7 +48,7 @@
   ansible.builtin.debug:
     msg: >-
       WARNING: The LINSTOR satellites on {{ cluster }} do not tolerate the taint siterecovery.trilio.io/not-ready, which the
-      node agents set until DRBD is connected. Add it to spec.tolerations of the LinstorCluster (see docs/linstor.md)
+      node agents set until DRBD is connected. Add it to spec.tolerations of the LinstorCluster (see docs/install/linstor.md)
   vars:
     satellites: "{{ (linstor_satellites.stdout | from_json)['items'] }}"
     tolerated: "{{ satellites | map(attribute='spec.tolerations', default=[]) | flatten | selectattr('operator', 'defined') | list }}"

@@ -18,5 +18,5 @@
   ansible.builtin.set_fact:
     notices: "{{ notices | default([]) + [say] }}"
   vars:
-    say: "WARNING: {{ cluster }} evaluates none of Site Recovery's alerts. Enable user workload monitoring; see docs/openshift.md"
+    say: "WARNING: {{ cluster }} evaluates none of Site Recovery's alerts. Enable user workload monitoring; see docs/install/openshift.md"
   when: not (monitoring.stdout | from_yaml or {}).enableUserWorkload | default(false)

@@ -22,5 +22,5 @@
   ansible.builtin.debug:
     msg: >-
       Before you can protect VMs, create a DRBDReplicationPolicy in dr-{{ deployment }} on {{ quorum_cluster }}, or run this
-      playbook again with storage_classes (see docs/drbd-operator.md)
+      playbook again with storage_classes (see docs/install/drbd-operator.md)
   when: storage_classes | length == 0

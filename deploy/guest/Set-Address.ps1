@@ -1,5 +1,5 @@
 # Gives a Windows guest the address of the site where it runs. Run it at every boot, as a scheduled task of SYSTEM.
-# It reads the ConfigMap CD-ROM with the volume label siteaddr. See docs/guest-addresses.md.
+# It reads the ConfigMap CD-ROM with the volume label siteaddr. See docs/guides/guest-addresses.md.
 $ErrorActionPreference = 'Stop'
 
 $drive = (Get-Volume -FileSystemLabel siteaddr).DriveLetter

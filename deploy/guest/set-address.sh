@@ -1,6 +1,6 @@
 #!/bin/sh
 # Gives a Linux guest the address of the site where it runs. Run it at every boot, after the network is up.
-# It reads the ConfigMap disk with the volume label siteaddr. See docs/guest-addresses.md.
+# It reads the ConfigMap disk with the volume label siteaddr. See docs/guides/guest-addresses.md.
 set -eu
 
 disk=$(mktemp -d)

@@ -207,7 +207,7 @@ tests:
             exp_annotations:
               summary: "The credential for the dr site of deployment prod expires in 1h 0m 0s."
               description: "Replace it before it does: pgctl deployment replace-credential prod --site dr"
-              runbook: docs/onboarding.md#replace-credentials
+              runbook: docs/install/onboarding.md#replace-credentials
   - name: SiteRecoveryVmsCannotWrite fires within a minute, and resolves
     interval: 1m
     input_series:
@@ -254,7 +254,7 @@ tests:
             exp_annotations:
               summary: "VMs of deployment prod are down while a run waits for a decision."
               description: "To see who must decide, and the command, run: pgctl status"
-              runbook: docs/recovery-plans.md#answer-a-run-that-is-waiting
+              runbook: docs/guides/recovery-plans.md#answer-a-run-that-is-waiting
               console: "/deployments/prod"
   - name: SiteRecoveryRecoveryPointMissed fires within a minute, and resolves
     interval: 1m

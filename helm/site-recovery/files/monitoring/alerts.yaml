@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: "{{ $value }} VMs in deployment {{ $labels.tenant }} would not fail over ({{ $labels.reason }})."
           description: "To see which VMs and why: pgctl list unprotected -A"
-          runbook: docs/failover.md#find-unprotected-vms
+          runbook: docs/guides/failover.md#find-unprotected-vms
       - alert: SiteRecoveryObjectiveAtRisk
         expr: max by (tenant) (site_recovery_plans{objective="OverObjective"}) > 0
         for: 15m
@@ -90,7 +90,7 @@ groups:
         annotations:
           summary: "{{ $value }} recovery plans in deployment {{ $labels.tenant }} are forecast to miss their recovery time objective."
           description: "The forecast lists the steps that determine the recovery time: kubectl describe recoveryplans -n dr-{{ $labels.tenant }}"
-          runbook: docs/recovery-plans.md#forecast-the-recovery-time
+          runbook: docs/guides/recovery-plans.md#forecast-the-recovery-time
       - alert: SiteRecoveryRunWaiting
         expr: max by (tenant) (site_recovery_runs_waiting) > 0
         for: 5m
@@ -98,7 +98,7 @@ groups:
         annotations:
           summary: "{{ $value }} recovery runs in deployment {{ $labels.tenant }} are waiting for a decision."
           description: "The service may be down until someone answers. To find the run: pgctl plan list --deployment {{ $labels.tenant }}"
-          runbook: docs/recovery-plans.md#answer-a-run-that-is-waiting
+          runbook: docs/guides/recovery-plans.md#answer-a-run-that-is-waiting
       - alert: SiteRecoveryCredentialRejected
         expr: max by (tenant, site) (site_recovery_credential_rejected) > 0
         for: 1m
@@ -113,14 +113,14 @@ groups:
         annotations:
           summary: "The kubeconfig for the {{ $labels.site }} site of deployment {{ $labels.tenant }} is {{ $value | humanizeDuration }} old."
           description: "Tokens usually expire after one year. Replace this one before it does: pgctl deployment replace-credential {{ $labels.tenant }} --site {{ $labels.site }}"
-          runbook: docs/onboarding.md#replace-credentials
+          runbook: docs/install/onboarding.md#replace-credentials
       - alert: SiteRecoveryCredentialExpires
         expr: min by (tenant, site) (site_recovery_credential_expiry_seconds) < 14 * 86400 > 0
         labels: {severity: warning}
         annotations:
           summary: "The credential for the {{ $labels.site }} site of deployment {{ $labels.tenant }} expires in {{ $value | humanizeDuration }}."
           description: "Replace it before it does: pgctl deployment replace-credential {{ $labels.tenant }} --site {{ $labels.site }}"
-          runbook: docs/onboarding.md#replace-credentials
+          runbook: docs/install/onboarding.md#replace-credentials
       - alert: SiteRecoveryEventsWait
         expr: max by (tenant, topic) (site_recovery_queue_depth) >= 1000
         for: 5m
@@ -182,7 +182,7 @@ groups:
         annotations:
           summary: "VMs of deployment {{ $labels.tenant }} are down while a run waits for a decision."
           description: "To see who must decide, and the command, run: pgctl status"
-          runbook: docs/recovery-plans.md#answer-a-run-that-is-waiting
+          runbook: docs/guides/recovery-plans.md#answer-a-run-that-is-waiting
           console: "/deployments/{{ $labels.tenant }}"
       - alert: SiteRecoveryRecoveryPointMissed
         expr: max by (tenant) (site_recovery_findings{severity="Critical",reason="RecoveryPointMissed"}) > 0

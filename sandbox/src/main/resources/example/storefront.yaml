@@ -1,4 +1,4 @@
-# A group that takes its Service, its policy and its DNS name along. Apply it to cluster1. See docs/reachability.md.
+# A group that takes its Service, its policy and its DNS name along. Apply it to cluster1. See docs/guides/reachability.md.
 apiVersion: v1
 kind: Service
 metadata: {name: storefront, namespace: production}

@@ -22,7 +22,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourcePattern;
 
-/** One of the two users in docs/kafka.md. The tenant-manager creates all others. */
+/** One of the two users in docs/install/kafka.md. The tenant-manager creates all others. */
 record PlatformUser(String name, String password, Map<ResourcePattern, List<AclOperation>> rights) {
 
   static final Map<ResourcePattern, List<AclOperation>> CONTROL_PLANE =

@@ -39,7 +39,7 @@ class MetersTest {
       Files.writeString(page, made);
     }
     assertThat(Files.readString(page))
-        .as("docs/metrics.md is out of date; regenerate it with: %s", REGENERATE)
+        .as("docs/reference/metrics.md is out of date; regenerate it with: %s", REGENERATE)
         .isEqualTo(made);
   }
 
@@ -178,6 +178,6 @@ class MetersTest {
         .filter(Files::isDirectory)
         .findFirst()
         .orElseThrow()
-        .resolve("metrics.md");
+        .resolve("reference/metrics.md");
   }
 }

@@ -162,7 +162,7 @@ public final class NodePolicy {
     return Optional.of(
         volume.wasPrepared()
             ? failed(
-                "PVC %s has lost DRBD's metadata. PVC %s is unchanged; see \"Lost metadata\" in docs/drbd-operator.md"
+                "PVC %s has lost DRBD's metadata. PVC %s is unchanged; see \"Lost metadata\" in docs/install/drbd-operator.md"
                     .formatted(volume.metadataClaim(), placement.backingClaim()))
             : commands.createMetadata(device));
   }

@@ -27,7 +27,7 @@ record SiteAgents(Installation installation, JsonNode pod) {
                 () ->
                     Failure.configuration(
                         site.name()
-                            + " has no node agents. Install the drbd-agent chart there first; see docs/install.md"));
+                            + " has no node agents. Install the drbd-agent chart there first; see docs/install/install.md"));
     return new SiteAgents(installation, daemonSet.at("/spec/template/spec"));
   }
 

@@ -49,7 +49,7 @@ record Summary(
   }
 
   private void nextSteps() {
-    // For docs/run-a-plan.md.
+    // For docs/guides/run-a-plan.md.
     example("shop-groups.yaml");
     example("shop-plan.yaml");
     Group group = plan.move().group();

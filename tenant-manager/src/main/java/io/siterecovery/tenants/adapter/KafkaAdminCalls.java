@@ -23,7 +23,7 @@ final class KafkaAdminCalls {
 
   /** Admin features that a managed Kafka service may reserve for its provider. */
   enum Feature {
-    USERS("users; create them manually as described in docs/kafka.md"),
+    USERS("users; create them manually as described in docs/install/kafka.md"),
     RIGHTS("ACLs; grant access manually"),
     QUOTAS("quotas; event consumers are not rate limited");
 

@@ -68,7 +68,7 @@ final class KafkaDriftDetector {
         .addKeyValue("missing", lost.stream().limit(MAX_NAMED).toList())
         .addKeyValue("count", lost.size())
         .log(
-            "Kafka resources are missing; recreating them. If this recurs, a Kafka operator is deleting them: see docs/kafka.md");
+            "Kafka resources are missing; recreating them. If this recurs, a Kafka operator is deleting them: see docs/install/kafka.md");
     return true;
   }
 }

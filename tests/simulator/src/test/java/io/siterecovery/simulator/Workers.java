@@ -19,7 +19,7 @@ final class Workers {
 
   private record Known(Set<FaultKind> faults, long seed, String rule) {}
 
-  /** Known violations, which docs/simulator.md lists with these seeds. */
+  /** Known violations, which docs/internals/simulator.md lists with these seeds. */
   private static final Set<Known> KNOWN =
       Set.of(
           new Known(

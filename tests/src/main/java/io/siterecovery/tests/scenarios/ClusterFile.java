@@ -63,7 +63,7 @@ record ClusterFile(
   private static final int MAX_NAME_LENGTH = 22;
 
   private static final String EXPECTED =
-      "expected the fields deployment, namespace, kubeconfigs and vms; see docs/own-hardware.md";
+      "expected the fields deployment, namespace, kubeconfigs and vms; see docs/guides/own-hardware.md";
 
   /**
    * @throws Failure with the line, the cause and the fix

@@ -56,7 +56,7 @@ public final class ScenariosCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "run on the clusters that FILE describes, and cut their power and links with"
-              + " its commands; see docs/own-hardware.md")
+              + " its commands; see docs/guides/own-hardware.md")
   private @Nullable Path clusters;
 
   @Option(

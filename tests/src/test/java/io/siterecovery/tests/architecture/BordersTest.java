@@ -22,7 +22,7 @@ import java.time.LocalDateTime;
 import java.time.ZonedDateTime;
 import java.util.List;
 
-/** The dependency rules of docs/architecture.md. */
+/** The dependency rules of docs/internals/architecture.md. */
 @AnalyzeClasses(packages = "io.siterecovery", importOptions = WithoutTests.class)
 class BordersTest {
 
@@ -184,7 +184,7 @@ class BordersTest {
               JavaCall.Predicates.target(
                   HasName.Predicates.nameMatching("fromKubeconfig|autoConfigure")));
 
-  /** The table in docs/metrics.md lists all metrics. */
+  /** The table in docs/reference/metrics.md lists all metrics. */
   @ArchTest
   static final ArchRule meters_are_made_by_the_table_alone =
       noClasses()

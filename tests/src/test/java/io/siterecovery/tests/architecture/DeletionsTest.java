@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks that the tables in docs/safety.md list all code that deletes, and nothing else. */
+/** Checks that the tables in docs/concepts/safety.md list all code that deletes, and nothing else. */
 @AnalyzeClasses(packages = "io.siterecovery", importOptions = WithoutTests.class)
 class DeletionsTest {
 
   private static final Path ROOT = Path.of("..");
-  private static final Path PAGE = ROOT.resolve("docs/safety.md");
+  private static final Path PAGE = ROOT.resolve("docs/concepts/safety.md");
   private static final String SECTION = "\n## Deleting and overwriting\n";
   private static final String REASON = "[A-Z_]+";
 

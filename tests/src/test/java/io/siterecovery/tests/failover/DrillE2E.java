@@ -74,7 +74,7 @@ class DrillE2E {
     String output =
         new Terminal(state)
             .type(
-                "run-a-plan.md",
+                "guides/run-a-plan.md",
                 "tutorial.md#Set up pgctl",
                 "Create the plan",
                 "Test it",

@@ -37,7 +37,7 @@ final class ExternalDnsProcess implements ExternalDns {
     }
     try {
       Stream<String> flags =
-          Files.readAllLines(Path.of("../docs/reachability.md")).stream()
+          Files.readAllLines(Path.of("../docs/guides/reachability.md")).stream()
               .filter(line -> line.startsWith("--source="))
               .flatMap(line -> Stream.of(line.split(" ", -1)));
       process =

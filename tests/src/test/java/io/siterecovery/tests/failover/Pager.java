@@ -49,7 +49,7 @@ final class Pager implements AutoCloseable {
     String own = "127.0.0.1:" + webhook.getAddress().getPort();
     String alertmanager = freeAddress();
     String routes =
-        Files.readString(Path.of("../docs/alerts.md"))
+        Files.readString(Path.of("../docs/guides/alerts.md"))
             .replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1");
     Files.writeString(
         folder.resolve("alertmanager.yml"),

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the commands of the product documents in a shell, as printed. Exactly those that {@code
- * docs/differences.md} lists must fail.
+ * docs/reference/differences.md} lists must fail.
  */
 @Tag("shard-3")
 class ReferenceCommandsE2E {
@@ -56,7 +56,7 @@ class ReferenceCommandsE2E {
     List<Step> steps = steps();
     List<String> listed =
         CODE_BLOCK
-            .matcher(Files.readString(ROOT.resolve("docs/differences.md")))
+            .matcher(Files.readString(ROOT.resolve("docs/reference/differences.md")))
             .results()
             .flatMap(block -> block.group(1).lines())
             .toList();
@@ -154,7 +154,7 @@ class ReferenceCommandsE2E {
   private void check(Step step, boolean listed) throws IOException {
     String command = step.command();
     if (listed) {
-      assertThat(works(step, run(step))).as("docs/differences.md lists %s", command).isFalse();
+      assertThat(works(step, run(step))).as("docs/reference/differences.md lists %s", command).isFalse();
     } else if (READS.matcher(command).find()) {
       // A status follows a change a moment later, so a command that only reads is repeated.
       patiently().untilAsserted(() -> assertWorks(step));

@@ -139,7 +139,7 @@ class ReplaceSiteE2E {
     saveKubeconfig();
     assertThat(pgctl.type("config test").text()).contains("the kubeconfig of cluster1 has changed");
     for (String line :
-        documented("onboarding", "kubectl create \\w+ \\S*onboarding").lines().toList()) {
+        documented("install/onboarding", "kubectl create \\w+ \\S*onboarding").lines().toList()) {
       String[] redirected = line.replace("kubectl ", "").split(" > ", -1);
       String output = in.quorum.ok(redirected[0].split(" ", -1));
       if (redirected.length > 1) {

@@ -306,7 +306,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
     if (WRITE_PICTURE) {
       Files.copy(
           SHOTS.resolve(shot + ".png"),
-          Path.of("..", "docs", picture + ".png"),
+          Path.of("..", "docs", "images", picture + ".png"),
           StandardCopyOption.REPLACE_EXISTING);
     }
   }

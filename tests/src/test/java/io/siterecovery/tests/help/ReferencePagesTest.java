@@ -40,7 +40,7 @@ class ReferencePagesTest {
       kinds.add(kind(new YAMLMapper().readTree(file.toFile()).path("spec")));
     }
     check(
-        "crd-reference.md",
+        "reference/crd-reference.md",
         """
         # Custom resources
 
@@ -59,11 +59,11 @@ class ReferencePagesTest {
       commands.add(new Section(usage.group(1), "```text\n" + help + "```\n"));
     }
     check(
-        "cli-reference.md",
+        "reference/cli-reference.md",
         """
         # pgctl commands
 
-        `pgctl <command> --help` prints the same text. To get started, [set up pgctl](pgctl.md).
+        `pgctl <command> --help` prints the same text. To get started, [set up pgctl](../install/pgctl.md).
         """,
         commands);
   }

@@ -108,8 +108,8 @@ class ChartsIT {
 
   @Test
   void the_commands_of_the_pages_install_upgrade_roll_back_and_uninstall() throws Exception {
-    PrintedCommands install = PrintedCommands.of("docs/install.md");
-    PrintedCommands operations = PrintedCommands.of("docs/operations.md");
+    PrintedCommands install = PrintedCommands.of("docs/install/install.md");
+    PrintedCommands operations = PrintedCommands.of("docs/guides/upgrade.md");
     List<String> lines = new ArrayList<>();
     for (String chart : List.of("site-recovery ", "drbd-agent ")) {
       lines.add(
@@ -251,7 +251,7 @@ class ChartsIT {
     assertThat(helm.type(preview)).contains("user workload monitoring is off");
     helm.type("kubectl create namespace openshift-monitoring");
     helm.type(
-        PrintedCommands.of("docs/openshift.md")
+        PrintedCommands.of("docs/install/openshift.md")
             .startingWith("kubectl -n openshift-monitoring create")
             .getFirst());
     assertThat(helm.type(preview))

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The settings of docs/gitops.md, at a site whose group runs at the other one: Git still wants the
+ * The settings of docs/guides/gitops.md, at a site whose group runs at the other one: Git still wants the
  * VM running, and has something else to change.
  */
 @Tag("shard-2")
@@ -226,6 +226,6 @@ class GitToolsIT {
   }
 
   private static String example(String word) throws IOException {
-    return PrintedCommands.block("docs/gitops.md", word);
+    return PrintedCommands.block("docs/guides/gitops.md", word);
   }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Types the commands of docs/install.md and docs/operations.md, with pods from the pushed images.
+ * Types the commands of docs/install/install.md and docs/guides/upgrade.md, with pods from the pushed images.
  */
 @Tag("critical")
 class InstallationIT {
@@ -47,8 +47,8 @@ class InstallationIT {
   /** The last release, which needs a Kafka of the user's own. */
   private static final String RELEASED = "4aed6255";
 
-  private final PrintedCommands installing = PrintedCommands.of("docs/install.md");
-  private final PrintedCommands operating = PrintedCommands.of("docs/operations.md");
+  private final PrintedCommands installing = PrintedCommands.of("docs/install/install.md");
+  private final PrintedCommands operating = PrintedCommands.of("docs/guides/upgrade.md");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path dir;
@@ -186,7 +186,7 @@ class InstallationIT {
         """
             .formatted(RELEASED, old, in.registry.address()));
     BareWorld.OwnKafka kafka = in.world.startKafka();
-    PrintedCommands preparing = PrintedCommands.of("docs/kafka.md");
+    PrintedCommands preparing = PrintedCommands.of("docs/install/kafka.md");
     in.quorum.type(preparing.startingWith("kubectl create namespace").getFirst());
     for (String secret : preparing.startingWith("kubectl -n site-recovery create secret")) {
       String user = secret.replaceFirst(".*user=(\\S+).*", "$1");
@@ -223,7 +223,7 @@ class InstallationIT {
     String siteToken =
         in.dr
             .type(
-                PrintedCommands.of("docs/site-manager.md")
+                PrintedCommands.of("docs/guides/site-manager.md")
                     .startingWith("kubectl -n site-recovery create token siterecovery-group-editor")
                     .getFirst())
             .strip();
@@ -251,7 +251,7 @@ class InstallationIT {
   }
 
   private void protect() throws Exception {
-    String page = "docs/failover.md";
+    String page = "docs/guides/failover.md";
     Files.writeString(
         dir.resolve("group.yaml"), PrintedCommands.block(page, "kind: ProtectionGroup"));
     Files.writeString(dir.resolve("there.yaml"), PrintedCommands.block(page, "kind: Failover"));
@@ -297,7 +297,7 @@ class InstallationIT {
    * plane.
    */
   private void moveThereAndBack(HelmCli primary, HelmCli quorum) throws Exception {
-    String page = "docs/failover.md";
+    String page = "docs/guides/failover.md";
     String failover = Files.readString(dir.resolve("there.yaml"));
     Files.writeString(
         dir.resolve("back.yaml"),

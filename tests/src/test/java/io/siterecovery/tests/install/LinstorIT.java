@@ -29,14 +29,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/linstor.md, and then the preflight on what they installed. With {@code
+ * Runs the commands of docs/install/linstor.md, and then the preflight on what they installed. With {@code
  * -Dpiraeus.crds=FILE}, real API servers validate the manifests against those CRDs.
  */
 @Stepwise
 @Tag("shard-5")
 class LinstorIT {
 
-  private static final String PAGE = "docs/linstor.md";
+  private static final String PAGE = "docs/install/linstor.md";
   private static final List<String> NAMES = List.of("cluster1", "cluster2", "cluster3");
   private static final Vertx VERTX = Vertx.vertx();
   private static final List<TestCluster> SERVERS = new ArrayList<>();
@@ -337,7 +337,7 @@ class LinstorIT {
   }
 
   private static String command(String more) throws Exception {
-    return PrintedCommands.of("docs/install.md")
+    return PrintedCommands.of("docs/install/install.md")
             .startingWith("ansible-playbook site-recovery-infra.yml")
             .getFirst()
         + " -e kafka_bootstrap_servers=kafka:9093 -e kafka_security_protocol=PLAINTEXT -e @"

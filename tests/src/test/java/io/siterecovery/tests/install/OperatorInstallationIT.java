@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Types the commands of docs/drbd-operator.md, and runs both of the operator's pods from its image.
+ * Types the commands of docs/install/drbd-operator.md, and runs both of the operator's pods from its image.
  * The node has no DRBD, which is the first thing that a user has to be told.
  */
 @Tag("shard-2")
@@ -92,7 +92,7 @@ class OperatorInstallationIT {
       user.type("kubectl create namespace site-recovery");
       user.type("kubectl apply -f resource-model/crds/drbd-volume-crd.yaml");
       apply(user, OBJECTS);
-      user.type(PrintedCommands.block("docs/drbd-operator.md", "helm install"));
+      user.type(PrintedCommands.block("docs/install/drbd-operator.md", "helm install"));
 
       apply(user, VOLUME);
       user.type(WAIT + "'{.status.phase}'=Creating");

@@ -86,7 +86,7 @@ class PlaybooksIT {
   @Order(2)
   void a_missing_prerequisite_is_named_and_nothing_changes() throws Exception {
     String printed =
-        PrintedCommands.of("docs/install.md")
+        PrintedCommands.of("docs/install/install.md")
             .startingWith("ansible-playbook site-recovery-infra.yml")
             .getFirst();
     HelmCli helm = HelmCli.of(HelmCli.Release.HELM_3, home, "");
@@ -197,7 +197,7 @@ class PlaybooksIT {
   @Order(5)
   void the_repair_of_a_sound_cluster_changes_nothing() throws Exception {
     String printed =
-        PrintedCommands.of("docs/install.md")
+        PrintedCommands.of("docs/install/install.md")
             .startingWith("ansible-playbook ansible/deploy-dr-deployment.yml")
             .getFirst();
     Files.copy(home.resolve(".kube/config-cluster3"), home.resolve(".kube/config-quorum"));
@@ -237,9 +237,9 @@ class PlaybooksIT {
       throws Exception {
     Path model = home.resolve("operator.yaml");
     Files.writeString(
-        model, PrintedCommands.block("docs/install.md", "deployment_model: drbd-operator"));
+        model, PrintedCommands.block("docs/install/install.md", "deployment_model: drbd-operator"));
     String printed =
-        PrintedCommands.of("docs/install.md")
+        PrintedCommands.of("docs/install/install.md")
             .startingWith("ansible-playbook site-recovery-infra.yml")
             .getFirst();
     if (quorum.name().equals("cluster5")) {

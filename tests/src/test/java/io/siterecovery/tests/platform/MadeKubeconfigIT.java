@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Creates kubeconfigs in each way that docs/onboarding.md shows, starting from a kubeconfig that is
+ * Creates kubeconfigs in each way that docs/install/onboarding.md shows, starting from a kubeconfig that is
  * refused.
  */
 @Tag("shard-3")
@@ -112,7 +112,7 @@ class MadeKubeconfigIT {
 
   @Test
   void the_lines_of_the_manual_make_one_too() throws Exception {
-    String manual = Files.readString(HOME.resolve("docs/onboarding.md"));
+    String manual = Files.readString(HOME.resolve("docs/install/onboarding.md"));
     int start = manual.indexOf("kubectl get namespace site-recovery");
     String lines = manual.substring(start, manual.indexOf("```", start));
     assertThat(lines.lines()).hasSize(5);

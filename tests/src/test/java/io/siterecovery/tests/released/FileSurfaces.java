@@ -145,10 +145,10 @@ final class FileSurfaces {
                 schemas.add(subject + " " + content.getKey(), content.getValue().path("schema")));
   }
 
-  /** Reads the metrics from the table of {@code docs/metrics.md}. */
+  /** Reads the metrics from the table of {@code docs/reference/metrics.md}. */
   Surface metrics() throws IOException {
     Surface surface = new Surface();
-    for (List<String> row : rows(root.resolve("docs/metrics.md"))) {
+    for (List<String> row : rows(root.resolve("docs/reference/metrics.md"))) {
       if (row.getFirst().startsWith("site_recovery_")) {
         for (String name : row.getFirst().split("<br>", -1)) {
           surface.offer(name, row.get(1));

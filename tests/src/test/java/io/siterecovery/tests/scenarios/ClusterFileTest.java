@@ -42,7 +42,7 @@ class ClusterFileTest {
 
   @Test
   void the_example_of_the_manual_allows_every_scenario_but_the_split_brain() throws IOException {
-    String page = Files.readString(Path.of("../docs/own-hardware.md"));
+    String page = Files.readString(Path.of("../docs/guides/own-hardware.md"));
     ClusterFile file = read(page.split("```yaml\n", 2)[1].split("```", 2)[0], "UTF-8");
     assertThat(Stream.of(Scenario.values()))
         .filteredOn(scenario -> ClusterSuite.whyNot(file, scenario).isPresent())

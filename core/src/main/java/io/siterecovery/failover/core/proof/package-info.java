@@ -1,5 +1,5 @@
 /**
- * Decides when the target may start, by the rules in docs/safety.md. A mistake here can give a disk
+ * Decides when the target may start, by the rules in docs/concepts/safety.md. A mistake here can give a disk
  * two writers, so this package holds nothing else. It reads the reports in {@code replication}, and
  * names the commands of {@code repair} that would close a gap. Pure.
  */

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 
 /**
- * Checks that the diagram in {@code docs/safety.md} has exactly the transitions of the code. With
+ * Checks that the diagram in {@code docs/concepts/safety.md} has exactly the transitions of the code. With
  * {@code -Ddiagram.write=true}, it writes the diagram.
  *
  * <p>A transition that no input triggers would be missing from both sides of that comparison. So
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 @Tag("critical")
 class StateDiagramTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "safety.md");
+  private static final Path PAGE = Path.of("..", "docs", "concepts", "safety.md");
   private static final Path REASONS = Path.of("..", "docs", "status.md");
   private static final String BEGIN = "<!-- states, drawn from the code -->\n";
   private static final String END = "<!-- end of states -->\n";

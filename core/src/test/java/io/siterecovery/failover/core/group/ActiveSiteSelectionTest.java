@@ -176,7 +176,7 @@ class ActiveSiteSelectionTest extends GroupScene {
         .isEqualTo(
             "PVC vm-disk for VM vm: Storage class linstor has provisioner topolvm.io,"
                 + " linstor.csi.linbit.com required for geo-replication. To fix this, move the disk"
-                + " to a replicated storage class (see docs/existing-vms.md)");
+                + " to a replicated storage class (see docs/guides/existing-vms.md)");
   }
 
   @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table of docs/plan-reference.md: what becomes of a run after each event in each phase. */
+/** The table of docs/concepts/plan-reference.md: what becomes of a run after each event in each phase. */
 class RunEventsTest extends RunWorld {
 
   private static final List<String> PHASES =

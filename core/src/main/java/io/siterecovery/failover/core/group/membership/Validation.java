@@ -35,7 +35,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
           ResourceKind.RESOURCE_CLAIM_TEMPLATE.qualified());
 
   private static final String MOVE =
-      "move the disk to a replicated storage class (see docs/existing-vms.md)";
+      "move the disk to a replicated storage class (see docs/guides/existing-vms.md)";
 
   /** Both lists quote fields of VMs, which may contain line breaks. */
   public Validation {
