@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: "{{ $value }} VMs in deployment {{ $labels.tenant }} would not fail over ({{ $labels.reason }})."
           description: "To see which VMs and why: pgctl list unprotected -A"
-          runbook: docs/guides/failover.md#find-unprotected-vms
+          runbook: docs/guides/protect-vms.md#find-unprotected-vms
       - alert: SiteRecoveryObjectiveAtRisk
         expr: max by (tenant) (site_recovery_plans{objective="OverObjective"}) > 0
         for: 15m

@@ -109,7 +109,8 @@ class ChartsIT {
   @Test
   void the_commands_of_the_pages_install_upgrade_roll_back_and_uninstall() throws Exception {
     PrintedCommands install = PrintedCommands.of("docs/install/install.md");
-    PrintedCommands operations = PrintedCommands.of("docs/guides/upgrade.md");
+    PrintedCommands upgrade = PrintedCommands.of("docs/guides/upgrade.md");
+    PrintedCommands uninstall = PrintedCommands.of("docs/install/uninstall.md");
     List<String> lines = new ArrayList<>();
     for (String chart : List.of("site-recovery ", "drbd-agent ")) {
       lines.add(
@@ -117,14 +118,14 @@ class ChartsIT {
               .startingWith("helm install " + chart)
               .getFirst()
               .replaceFirst(" --kube-context \\S+", ""));
-      lines.addAll(operations.startingWith("helm upgrade " + chart));
-      lines.addAll(operations.startingWith("helm uninstall " + chart));
+      lines.addAll(upgrade.startingWith("helm upgrade " + chart));
+      lines.addAll(uninstall.startingWith("helm uninstall " + chart));
       // The other chart belongs on another cluster, and has the same definitions.
       lines.add("kubectl delete crds --all");
     }
     lines.addAll(
         lines.indexOf("helm uninstall site-recovery -n site-recovery"),
-        operations.startingWith("helm rollback "));
+        upgrade.startingWith("helm rollback "));
     for (String line : lines) {
       helm.type(line);
     }

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Types the commands of docs/install/install.md and docs/guides/upgrade.md, with pods from the pushed images.
+ * Types the commands of the pages on installing, upgrading and uninstalling, with pods from the
+ * pushed images.
  */
 @Tag("critical")
 class InstallationIT {
@@ -48,7 +49,8 @@ class InstallationIT {
   private static final String RELEASED = "4aed6255";
 
   private final PrintedCommands installing = PrintedCommands.of("docs/install/install.md");
-  private final PrintedCommands operating = PrintedCommands.of("docs/guides/upgrade.md");
+  private final PrintedCommands upgrading = PrintedCommands.of("docs/guides/upgrade.md");
+  private final PrintedCommands uninstalling = PrintedCommands.of("docs/install/uninstall.md");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path dir;
@@ -140,7 +142,7 @@ class InstallationIT {
                 + "/typo/site-recovery/broker",
             "global.imageRegistry");
 
-    String upgrade = operating.startingWith("helm upgrade site-recovery").getFirst();
+    String upgrade = upgrading.startingWith("helm upgrade site-recovery").getFirst();
     shell.type(
         upgrade
             + " --set broker.address=127.0.0.1:1,global.imageRegistry="
@@ -251,10 +253,12 @@ class InstallationIT {
   }
 
   private void protect() throws Exception {
-    String page = "docs/guides/failover.md";
     Files.writeString(
-        dir.resolve("group.yaml"), PrintedCommands.block(page, "kind: ProtectionGroup"));
-    Files.writeString(dir.resolve("there.yaml"), PrintedCommands.block(page, "kind: Failover"));
+        dir.resolve("group.yaml"),
+        PrintedCommands.block("docs/guides/protect-vms.md", "kind: ProtectionGroup"));
+    Files.writeString(
+        dir.resolve("there.yaml"),
+        PrintedCommands.block("docs/guides/failover.md", "kind: Failover"));
     in.primary.type("kubectl apply -f " + dir.resolve("group.yaml"));
     in.primary.type(READY);
   }
@@ -315,15 +319,15 @@ class InstallationIT {
     primary.type(WAIT.formatted("step", "StoppingVMs") + "failover/back -n staging --timeout=300s");
     backup = VeleroBackup.of(quorum, "dr-prod");
     quorum.type(
-        operating.startingWith("helm upgrade site-recovery").getFirst()
+        upgrading.startingWith("helm upgrade site-recovery").getFirst()
             + " --set controlPlane.manyDeployments=true");
-    quorum.type(operating.startingWith("kubectl -n site-recovery rollout status").getFirst());
+    quorum.type(upgrading.startingWith("kubectl -n site-recovery rollout status").getFirst());
     primary.type(vmi + WorkloadPlayers.HANGS + "-");
     primary.type(WAIT.formatted("state", "Completed") + "failover/back -n staging --timeout=300s");
   }
 
   private void uninstall() throws Exception {
-    for (String line : operating.startingWith("helm uninstall ")) {
+    for (String line : uninstalling.startingWith("helm uninstall ")) {
       for (HelmCli cluster :
           line.contains("drbd-agent") ? List.of(in.primary, in.dr) : List.of(in.quorum)) {
         cluster.type(line);
