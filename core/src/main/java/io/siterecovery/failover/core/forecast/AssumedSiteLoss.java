@@ -26,7 +26,8 @@ import java.util.Set;
 /**
  * The reports of one resource as they would be after some nodes lost power and DRBD detected it.
  * Forecasts pass them to {@link EmergencyProof}, so that they follow exactly the rules of a real
- * failover.
+ * failover. Only DRBD's quorum count is modelled, by {@link QuorumVotes}, which a test compares
+ * with recordings of DRBD 9.3.3.
  */
 record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
 

@@ -35,6 +35,10 @@ import java.util.stream.Stream;
 /**
  * Decides which VMs a group's selector adds to {@code spec.virtualMachines}.
  *
+ * <p>The members are stored, and not computed from the labels each time. The fence and the boot
+ * order need a list, the labels at a lost site cannot be read, and a removed label must not end a
+ * VM's protection.
+ *
  * <p>Safety: it never removes a VM. It adds none that would make the group invalid, or that the
  * group would start or stop at either site.
  *

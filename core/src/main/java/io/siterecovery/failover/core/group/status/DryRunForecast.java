@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Predicts the outcome of a dry run for each VM, with and without {@code force: true}. Both
  * predictions come from {@link Preflight}, which also evaluates real requests.
+ *
+ * <p>One dry run gives both, so that clients need no second one with {@code force}. That would
+ * double the wait, and record a confirmation that nobody gave.
  */
 public final class DryRunForecast {
 
