@@ -1,4 +1,4 @@
-# A three-tier service over the groups of shop-groups.yaml. Apply it to cluster3. See docs/guides/run-a-plan.md.
+# A three-tier service over the groups of shop-groups.yaml. Apply it to cluster3. See docs/guides/recovery-plans.md.
 apiVersion: siterecovery.trilio.io/v1alpha1
 kind: RecoveryPlan
 metadata: {name: shop, namespace: dr-prod}

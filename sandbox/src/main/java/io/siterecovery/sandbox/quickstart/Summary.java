@@ -49,7 +49,7 @@ record Summary(
   }
 
   private void nextSteps() {
-    // For docs/guides/run-a-plan.md.
+    // For docs/guides/recovery-plans.md.
     example("shop-groups.yaml");
     example("shop-plan.yaml");
     Group group = plan.move().group();

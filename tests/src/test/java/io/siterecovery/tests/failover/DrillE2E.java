@@ -73,14 +73,7 @@ class DrillE2E {
   private static void theExamplePlanRunsAndItsReportMatchesTheEvent(Path state) throws Exception {
     String output =
         new Terminal(state)
-            .type(
-                "guides/run-a-plan.md",
-                "tutorial.md#Set up pgctl",
-                "Create the plan",
-                "Test it",
-                "Fail over",
-                "Print the report",
-                "Fail back");
+            .type("guides/recovery-plans.md", "tutorial.md#Set up pgctl", "Try the example plan");
     assertThat(output)
         .containsSubsequence(
             "taking snapshots",

@@ -12,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table of docs/concepts/plan-reference.md: what becomes of a run after each event in each phase. */
+/**
+ * The table "Events during a run" of docs/concepts/recovery-runs.md: what becomes of a run after
+ * each event in each phase.
+ */
 class RunEventsTest extends RunWorld {
 
   private static final List<String> PHASES =
