@@ -30,7 +30,8 @@ import java.util.function.Predicate;
 
 /**
  * Reads and removes DRBD's taints on a site's nodes, and finds the groups with VMs on these nodes.
- * Both come from the site's API server.
+ * Both come from the site's API server. A list there is always current, and costs nothing while no
+ * taint blocks a group. A topic that deployments share would be as stale as its slowest writer.
  *
  * <p>The lists cover all namespaces and may name objects of other deployments. These are only
  * counted, never kept, shown or logged.
