@@ -19,7 +19,7 @@
     <resources>
       <resource><directory>src/main/resources</directory></resource>
       <!-- The text for pgctl explain, and the permissions for pgctl kubeconfig. -->
-      <resource><directory>${project.basedir}/../docs</directory><includes><include>runbook.md</include><include>status.md</include></includes></resource>
+      <resource><directory>${project.basedir}/../docs</directory><includes><include>runbook.md</include><include>troubleshooting/*.md</include><include>status.md</include></includes></resource>
       <resource><directory>${project.basedir}/../deploy</directory><includes><include>rbac-workload.yaml</include></includes></resource>
     </resources>
     <plugins>

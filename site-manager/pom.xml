@@ -20,7 +20,7 @@
     <resources>
       <resource><directory>src/main/resources</directory></resource>
       <!-- The console has its own manual, because the online one may be hosted at the lost site. -->
-      <resource><directory>${project.basedir}/../docs</directory><targetPath>manual</targetPath><includes><include>runbook.md</include><include>status.md</include></includes></resource>
+      <resource><directory>${project.basedir}/../docs</directory><targetPath>manual</targetPath><includes><include>runbook.md</include><include>troubleshooting/*.md</include><include>status.md</include></includes></resource>
       <resource><directory>${project.basedir}/../docs/guides</directory><targetPath>manual</targetPath><includes><include>site-manager.md</include></includes></resource>
     </resources>
     <plugins>

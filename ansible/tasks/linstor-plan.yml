@@ -38,7 +38,7 @@
       - wrong: "{{ 'quorum' in unconfigured and sites | map(attribute='layouts') | flatten | length > 0 }}"
         say: >-
           The sites use LINSTOR, but {{ quorum_cluster }} has no LinstorCluster. A new controller would not know their volumes.
-          Restore its database first (see docs/runbook.md, The LINSTOR controller is lost)
+          Restore its database first (see docs/troubleshooting/control-plane.md, The LINSTOR controller is lost)
       - wrong: "{{ without_piraeus | length > 0 and piraeus_manifest is not match('https://') and piraeus_manifest is not file }}"
         say: >-
           The Piraeus operator is not installed on {{ without_piraeus | join(', ') }}, and piraeus_manifest is not a file or an

@@ -11,10 +11,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,17 @@ final class PageFiles {
   private static final Map<String, byte[]> COMPRESSED = new ConcurrentHashMap<>();
   private static final Pattern GZIP =
       Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
+
+  /** The manual is served as plain text, without working links, so the runbook is one page. */
+  private static final List<String> RUNBOOK =
+      List.of(
+          "runbook",
+          "troubleshooting/nodes-and-replicas",
+          "troubleshooting/control-plane",
+          "troubleshooting/replace-a-site",
+          "troubleshooting/sync-and-power");
+
+  private static final Pattern ANCHOR = Pattern.compile("<a id=\"[^\"]*\"></a>\\R*");
 
   private static final String POLICY =
       "default-src 'self'; img-src 'self' data:; font-src 'self' data:; style-src 'self'"
@@ -63,7 +77,7 @@ final class PageFiles {
                 context
                     .response()
                     .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8")
-                    .sendFile("manual/" + context.pathParam("page") + ".md"));
+                    .end(manual(String.valueOf(context.pathParam("page")))));
     boolean built = PageFiles.class.getResource("/" + FOLDER + "/index.html") != null;
     // The console's router resolves the URLs of its views.
     router
@@ -77,6 +91,23 @@ final class PageFiles {
                 context.response().putHeader(HttpHeaders.CONTENT_TYPE, "text/plain").end(NOT_BUILT);
               }
             });
+  }
+
+  /** The text of a page of the manual. The runbook includes the troubleshooting pages. */
+  static String manual(String page) {
+    List<String> parts = page.equals("runbook") ? RUNBOOK : List.of(page);
+    return parts.stream().map(PageFiles::markdown).collect(Collectors.joining("\n"));
+  }
+
+  private static String markdown(String name) {
+    try (InputStream in = PageFiles.class.getResourceAsStream("/manual/" + name + ".md")) {
+      if (in == null) {
+        throw new IllegalStateException("this build does not include the page " + name);
+      }
+      return ANCHOR.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8)).replaceAll("");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Serves scripts and styles gzipped, compressing each file on first use. */

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The parsed {@code docs/runbook.md} and {@code docs/status.md}. They are bundled with pgctl,
- * because the online documentation may be hosted at the lost site.
+ * The parsed {@code docs/runbook.md}, {@code docs/troubleshooting} and {@code docs/status.md}. They
+ * are bundled with pgctl, because the online documentation may be hosted at the lost site.
  */
 public record Runbook(List<Section> sections) {
 
@@ -35,8 +35,27 @@ public record Runbook(List<Section> sections) {
   private static final Pattern CODE = Pattern.compile("`([A-Za-z]+)`");
   private static final Pattern LINK = Pattern.compile("\\[([^\\]]+)]\\([^)]+\\)");
 
+  /** Anchors keep older links working, and mean nothing in a terminal. */
+  private static final Pattern ANCHOR = Pattern.compile("<a id=\"[^\"]*\"></a>\\R*");
+
+  private static final List<String> TROUBLESHOOTING =
+      List.of("nodes-and-replicas", "control-plane", "replace-a-site", "sync-and-power");
+
   public static Runbook read() {
-    return of(page("runbook.md") + page("status.md"));
+    StringBuilder pages = new StringBuilder(page("runbook.md"));
+    for (String name : TROUBLESHOOTING) {
+      pages.append(procedures(page("troubleshooting/" + name + ".md")));
+    }
+    return of(pages + page("status.md"));
+  }
+
+  /**
+   * Drops the title and introduction of a page with several procedures, so that a search does not
+   * find them. A page without further headings is one procedure, and stays whole.
+   */
+  private static String procedures(String page) {
+    int first = page.indexOf("\n## ");
+    return first < 0 ? page : page.substring(first);
   }
 
   private static String page(String name) {
@@ -45,8 +64,7 @@ public record Runbook(List<Section> sections) {
         throw Failure.configuration(
             "this build of pgctl does not include the runbook. See docs/" + name);
       }
-      // Anchors keep older links working, and mean nothing in a terminal.
-      return new String(page.readAllBytes(), StandardCharsets.UTF_8).replaceAll("<a id=.*\\R+", "");
+      return ANCHOR.matcher(new String(page.readAllBytes(), StandardCharsets.UTF_8)).replaceAll("");
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }

@@ -2,7 +2,11 @@ package io.siterecovery.pgctl.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RunbookTest {
@@ -64,11 +68,43 @@ class RunbookTest {
   void every_topic_that_messages_refer_to_has_a_section() {
     assertThat(List.of("kafka", "quorum", "drbdadm", "disk", "resources", "Synced"))
         .allSatisfy(topic -> assertThat(runbook.sections(topic)).as(topic).isNotEmpty());
+    assertThat(List.of("replace a site", "LINSTOR controller is lost", "after a removal"))
+        .allSatisfy(topic -> assertThat(runbook.sections(topic)).as(topic).hasSize(1));
+  }
+
+  @Test
+  void every_troubleshooting_page_is_bundled() throws IOException {
+    try (Stream<Path> pages = Files.list(Path.of("..", "docs", "troubleshooting"))) {
+      for (Path page : pages.toList()) {
+        String last = Runbook.of(Files.readString(page)).sections().getLast().heading();
+        assertThat(runbook.sections(last)).as("%s in %s", last, page).hasSize(1);
+      }
+    }
+  }
+
+  @Test
+  void each_symptom_names_one_procedure_that_explain_prints() {
+    List<Runbook.Row> symptoms = runbook.sections("by symptom").getFirst().rows();
+    assertThat(symptoms).isNotEmpty();
+    for (Runbook.Row symptom : symptoms) {
+      String title = symptom.cells().getFirst();
+      assertThat(runbook.sections(title)).as(title).hasSize(1);
+      assertThat(symptom.terms()).as("terms that would hide a procedure").isEmpty();
+    }
+  }
+
+  @Test
+  void the_introduction_of_a_troubleshooting_page_is_not_an_entry() {
+    assertThat(runbook.sections("troubleshoot")).isEmpty();
   }
 
   @Test
   void anchors_are_not_printed() {
     assertThat(runbook.sections().stream().flatMap(section -> section.text().stream()))
         .noneMatch(line -> line.contains("<a id"));
+    assertThat(runbook.sections("by symptom").getFirst().rows())
+        .extracting(Runbook.Row::label)
+        .contains("A site will never return")
+        .noneMatch(label -> label.contains("<a id"));
   }
 }

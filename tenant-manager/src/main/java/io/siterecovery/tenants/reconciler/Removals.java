@@ -100,7 +100,7 @@ record Removals(
           .addKeyValue("tenant", deployment)
           .addKeyValue("sites", left)
           .log(
-              "failed to remove the deployment's admission policies and fences from these sites; see \"After a removal\" in docs/runbook.md");
+              "failed to remove the deployment's admission policies and fences from these sites; see \"After a removal\" in docs/troubleshooting/control-plane.md");
       boolean retry = !Removal.isOverdue(ZoneWrites.status(zone), clock.instant());
       if (retry) {
         return Optional.of(RETRY_WHILE_IN_USE);

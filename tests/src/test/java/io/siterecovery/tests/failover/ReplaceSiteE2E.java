@@ -20,10 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The primary site is destroyed. An operator follows the runbook up to the failback. */
+/** The primary site is destroyed. An operator follows the manual up to the failback. */
 @Tag("shard-4")
 class ReplaceSiteE2E {
 
+  private static final String PAGE = "troubleshooting/replace-a-site";
   private static final String NAMESPACE = "production";
   private static final Map<String, DiskLayout> VMS =
       Map.of("web", DiskLayout.parse("tiebreaker-dr"), "db", DiskLayout.parse("two-at-dr"));
@@ -54,7 +55,7 @@ class ReplaceSiteE2E {
     awaitText(this::primaryInZone, oldCluster);
 
     saveKubeconfig();
-    paste(documented("runbook", "pgctl config add-cluster --name cluster1"));
+    paste(documented(PAGE, "pgctl config add-cluster --name cluster1"));
     String sandbox = in.world.rebuild("cluster1");
     String replace = find(sandbox, "pgctl (deployment replace-site .*)").getFirst() + " --yes";
     String status = awaitStatus("pgctl failover --all");
@@ -103,7 +104,7 @@ class ReplaceSiteE2E {
                 .text(),
         "denied");
 
-    // The runbook has the user remove old nodes. pgctl removes those that remain.
+    // The manual has the user remove old nodes. pgctl removes those that remain.
     String disk = in.dr.field("pvc", "web-disk", NAMESPACE, "{.spec.volumeName}");
     String node = find(status, "linstor resource create (\\S+) " + disk).getFirst();
     assertThat(lose(node)).isEmpty();
@@ -111,7 +112,7 @@ class ReplaceSiteE2E {
 
     Kubectl.Answer rebuilt =
         pgctl.confirm(
-            documented("runbook", "pgctl deployment rebuild-replicas").replace("pgctl ", ""));
+            documented(PAGE, "pgctl deployment rebuild-replicas").replace("pgctl ", ""));
     assertThat(rebuilt.code()).as(rebuilt.text()).isZero();
     assertThat(rebuilt.text()).contains("Removed the lost node", "Created a replica");
     status = awaitStatus("pgctl failback");
@@ -147,7 +148,7 @@ class ReplaceSiteE2E {
       }
     }
     paste(
-        documented("runbook", "pgctl (?:config add-cluster|kubeconfig|deployment replace-site)")
+        documented(PAGE, "pgctl (?:config add-cluster|kubeconfig|deployment replace-site)")
                 .replace("http://127.0.0.1:8080", server)
             + " --yes");
   }
