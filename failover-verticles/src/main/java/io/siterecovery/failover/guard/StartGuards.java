@@ -37,8 +37,62 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link StartGuard} on each namespace with groups, at both sites, and releases each new
- * boot of a node as {@link BootRelease} decides.
+ * Keeps a site that returns from a power cut from starting VMs that have failed over to the other
+ * site.
+ *
+ * <h2>The problem</h2>
+ *
+ * <p>A site that was lost could not be told about the failover. When its power returns, its API
+ * server still says that the VMs should run, and KubeVirt starts them. DRBD does not always stop
+ * that: the link may still be down, and a volume that allows live migration accepts a second
+ * Primary. The same VM would then write at both sites.
+ *
+ * <h2>Why the obvious way fails</h2>
+ *
+ * <p>The obvious way is to stop the VMs as soon as the site is reachable, or to let the node agent
+ * taint its node when it starts. Both are races against KubeVirt, and both are lost if our process
+ * is late or does not run at all. The protection has to be in place before the site is lost, and
+ * has to take effect without any process of ours.
+ *
+ * <p>A reboot changes one thing by itself: the kubelet reports a new boot ID. So this class keeps a
+ * {@link StartGuard} on each namespace with groups, at both sites. It lists the protected VMs, the
+ * boot IDs that are <em>released</em>, and the VMs that are <em>held</em>. An admission policy in
+ * the site's own API server lets a protected VM start only if the boot ID of every node is released
+ * and the VM is not held. One unreleased boot closes the whole site, because a node that is still
+ * off looks Ready with its old boot ID.
+ *
+ * <h2>The invariant</h2>
+ *
+ * <p><b>A boot is released only on ownerships that were read from the quorum cluster after that
+ * boot was observed. The same write holds every VM that may not run at the site and is not known to
+ * stay off there.</b> {@link BootRelease} decides which VMs those are. The rest of this class gets
+ * the order right:
+ *
+ * <ul>
+ *   <li>A group gets no active site, and so cannot fail over, until each site guards its VMs or
+ *       cannot do so ({@link #covering}). After the loss of a site it would be too late.
+ *   <li>The view's ownerships may be older than a failover, so they are read again for each new
+ *       boot ({@code bootsBeforeRead}).
+ *   <li>The view's VMs may date from before the outage, so the site's API server has to confirm
+ *       that a VM is off.
+ *   <li>{@code pgctl force-start} takes a group over without writing its ownership, and only the
+ *       other site's VMs show that. A release waits until that site is listed or unreachable, for
+ *       up to {@link #LISTING_TIMEOUT}.
+ *   <li>{@link OutageReleases} and pgctl release boots without Kafka. A view that has not seen
+ *       those boots yet must not undo that ({@link #isBehind}).
+ * </ul>
+ *
+ * <p>The price is that after any reboot, no protected VM of the site can start until the boot is
+ * released. The guard does nothing for a site that was only cut off, because no node has rebooted
+ * there. ADR 72 has the other limits.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>cluster1 runs the VMs db and web, in two groups, and loses its power. Only db is failed over.
+ * When cluster1 returns, its nodes have new boot IDs, so its API server refuses to start either VM.
+ * The control plane sees the boots, reads the ownerships, and writes a guard that releases the
+ * boots and holds db. Now web starts. Once db is halted, fenced and gone at cluster1, it is no
+ * longer held, and the fence keeps it off.
  */
 public final class StartGuards implements Capability {
 

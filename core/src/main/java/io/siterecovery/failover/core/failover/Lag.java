@@ -18,9 +18,53 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Keeps the control plane's own lag from failing a failover. A timeout measures the sites, so its
- * clock stops while the control plane is behind. No proof is relaxed: old reports still count for
- * nothing, and a step that needs reports waits for current ones.
+ * Keeps the control plane's own lag from failing a failover, or from making it unsafe.
+ *
+ * <h2>The problem</h2>
+ *
+ * <p>A failover decides from the <em>view</em>, the control plane's copy of what it has read from
+ * Kafka. It trusts a node's report for 3 seconds after its agent's last heartbeat, and it gives
+ * each step a deadline. Both are meant to measure the sites. But the control plane is busiest when
+ * a site is lost and all groups fail over at once, and it may then read Kafka seconds late. {@code
+ * ReadPosition}, in failover-verticles, detects that the view is <em>behind</em>. This record draws
+ * the conclusions for one failover.
+ *
+ * <h2>Why the obvious way fails</h2>
+ *
+ * <p>Going by the clock alone, the healthy target seems to have stopped reporting, and steps time
+ * out although their work is done. The failures cause rollbacks and status writes, which add to the
+ * load. Longer timeouts would only move the load at which that happens, and delay every real
+ * failure.
+ *
+ * <p>Going by the time that the view has reached would keep old reports valid, and is unsafe: one
+ * of the unread reports may show that a VM is writing at the source.
+ *
+ * <h2>The invariant</h2>
+ *
+ * <p><b>Lag can delay a failover, but it never makes a report count for longer, and within a limit
+ * it does not use up a step's time.</b>
+ *
+ * <ul>
+ *   <li>While the view is behind, preflight and the steps that verify replication decide nothing
+ *       ({@code holds}). A user can still cancel. The other steps go on, because they conclude
+ *       nothing from an agent's silence that could allow a transfer.
+ *   <li>A deadline is extended by the time that was lost ({@code extend}). The extension is not
+ *       stored by itself, because that would add a write for each failover when writes are slowest.
+ *   <li>A step that is overdue first reads the facts that were published before its deadline
+ *       ({@link #missedDeadline}), since one of them may complete it.
+ * </ul>
+ *
+ * <p>The limit is {@code FAILOVER_TIMEOUT} for a planned failover, whose VMs are down and could run
+ * at the source again, and {@code OPERATOR_TIMEOUT} for an emergency. After it, the step is decided
+ * as usual, and expired reports still count for nothing. A request that has not started still
+ * expires, because a user's confirmation that a site is off describes the time when it was given.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>A failover has 30 seconds to verify replication. After 5 seconds the view falls behind, and it
+ * catches up 40 seconds later. In between, the failover neither transfers ownership nor fails. Then
+ * its deadline is 40 seconds later than the stored one, so it has 25 seconds left, and it verifies
+ * with current reports.
  *
  * @param behind a node agent's last heartbeat has expired, and a later one may be waiting unread
  * @param lost how long the control plane has been behind since the step's deadline was set, or the

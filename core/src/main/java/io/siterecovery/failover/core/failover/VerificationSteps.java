@@ -25,9 +25,94 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides the steps from verifying replication to transferring ownership: the target must have all
- * data, and no VM may write at the source. Where DRBD and the clusters cannot prove this, users can
- * confirm it or run repair commands.
+ * Decides whether a failover may transfer a group of VMs to the other site, must wait, or is rolled
+ * back.
+ *
+ * <h2>The problem</h2>
+ *
+ * <p>A failover stops a group of VMs at one site, the <em>source</em>, and starts it at the other,
+ * the <em>target</em>. DRBD replicates the disks between them. One record, the GroupOwnership, says
+ * which site may run the group, and the VMs start as soon as it names the target. That write is the
+ * <em>transfer</em> ("Grant" in the code), and it cannot be undone. If a VM can still write at the
+ * source then, the two copies of its disk diverge. If the target lacks writes, the VM starts from
+ * old data.
+ *
+ * <p>This class takes over after the source has been <em>fenced</em> ("Close" in the code): it has
+ * lost the ownership, and if it is reachable, its VMs have been stopped and are kept from starting
+ * again. An unreachable source cannot be told any of this, and may still be running them.
+ *
+ * <h2>Why the obvious way fails</h2>
+ *
+ * <p>The obvious way is to wait until DRBD's state reads "not in use, and in sync", to note that
+ * the check has passed, and then to transfer. That goes wrong in three ways:
+ *
+ * <ul>
+ *   <li>The state comes from an agent on each node, through Kafka, and can be older than the fence.
+ *       "Not in use" may describe the moment before a VM restarted. Timestamps cannot rule that
+ *       out, because clocks differ. A node that reports nothing may be cut off and still writing.
+ *   <li>A check that has passed does not stay true. Each step is stored before it is carried out,
+ *       and the control plane can crash or pause for minutes in between.
+ *   <li>In an emergency, the check may never pass for every VM. Waiting for all of them would keep
+ *       the healthy VMs down because of one bad disk.
+ * </ul>
+ *
+ * <h2>The invariant</h2>
+ *
+ * <p><b>Ownership is transferred only by a decision that has itself just found complete evidence,
+ * gathered after the fence, that no VM which is to start at the target can write at the source, and
+ * that the target has the data to start it.</b> A stored step, a timeout and a missing report are
+ * never such evidence. {@link #grant} is the only method here that writes the ownership, and it
+ * verifies everything again first.
+ *
+ * <p>"After the fence" needs no clock. The end offsets of the agents' Kafka topics are read after
+ * the fence and stored as {@code proofFrom}. A node's report counts only once its agent has seen
+ * Kafka acknowledge a record at or beyond that offset. The source's API server is read directly,
+ * not from a cache; that is the <em>inspection</em>.
+ *
+ * <p>{@link Verification} evaluates the evidence. A <em>planned</em> failover needs both sites to
+ * show that the source has stopped and that the target has every write. An <em>emergency</em>
+ * failover accepts the loss of writes that never reached the target, but not a second writer. If
+ * its source is unreachable, either DRBD's quorum (a majority of the replicas) must show that the
+ * source cannot write, or a user must confirm with {@code force: true} that it is off. Such a
+ * confirmation is trusted unless a report contradicts it, and whatever rests on it is stored in the
+ * status before the transfer.
+ *
+ * <h2>The steps</h2>
+ *
+ * <p>Evidence <em>holds</em> if it has no gaps and needs no commands. A <em>gap</em> is a condition
+ * that is not met or not known, and it is <em>transient</em> if it may clear without a user. A
+ * <em>command</em> is a DRBD command that has to run on a node first, such as the forced promotion
+ * that lets a replica without a quorum accept writes.
+ *
+ * <ol>
+ *   <li>{@code Proving} ({@link #verify}) waits for transient gaps to clear.
+ *   <li>{@code AwaitingOperator} ({@link #awaitOperator}) waits if only commands are missing. Node
+ *       agents run those that they can, and the status asks an administrator to run the rest.
+ *   <li>{@code Granting} ({@link #grant}) verifies again, and transfers.
+ * </ol>
+ *
+ * <p>When waiting cannot help or the time is up, a failover that may be partial, as every emergency
+ * may, goes on with the verified VMs. The others are recorded as <em>not recovered</em>, stay
+ * stopped at both sites, and are left out of later checks. If no VM is verified, or the group has
+ * to fail over as a whole, the failover is rolled back: the group returns to the source once that
+ * is reachable.
+ *
+ * <p>A <em>hold</em> ({@code spec.hold}, unrelated to evidence that holds) parks a verified
+ * failover in {@code Proving}, so that a recovery plan can verify all its groups before it
+ * transfers any. If the source's API server enforces the fence itself, the VMs stay off there even
+ * if that site is cut off or restarts. Only then does an earlier verification stand in for a source
+ * that has since been lost ({@code wasHeld}, see {@link HeldProof}). The target is still checked
+ * again, and any sign that something has run at the source cancels the earlier result.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>A planned failover fences the source and reads the end offset 500. The source node's last
+ * report says "not in use", but its agent has only seen offset 498 acknowledged, so that is a
+ * transient gap and the failover waits. The next heartbeats carry 501, the evidence holds, and
+ * {@code Granting} is stored. Then the control plane crashes, and meanwhile someone opens the disk
+ * on the source node. The next instance finds {@code Granting}, but does not transfer: it verifies
+ * again and sees the open disk. If the disk is still open at the deadline, the failover is rolled
+ * back.
  */
 final class VerificationSteps {
 
@@ -222,23 +307,72 @@ final class VerificationSteps {
     if (agentsGaveUp && results.anyVerified() && !results.anyTransient()) {
       return transferVerifiedOrRollBack(results, s.proofFrom(), evidence);
     }
-    // While a user runs the commands, VMs may join the group, and nodes may fail or return.
-    // Verification is repeated if no command is needed any more, or if a VM has a gap that may
-    // clear automatically, since it would otherwise not be recovered. If no user was asked to
-    // act, a permanent gap must not wait for the operator timeout.
+    return switch (situation(s, results, pending, same)) {
+      case SOME_VMS_VERIFIED, PLANNED_WITH_GAPS, EMERGENCY_STRANDED, GAP_MAY_CLEAR -> {
+        Instant deadline = observed.now().plus(accepted.limits().data());
+        yield Decision.of(new Proving(accepted, s.proofFrom(), deadline));
+      }
+      case OTHER_COMMANDS -> Decision.of(awaitingOperator(results, s.proofFrom(), s.deadline()));
+      case SAME_COMMANDS, EMERGENCY_MAY_RECOVER -> {
+        List<Effect> effects = new ArrayList<>(inspectSource(s).effects());
+        effects.addAll(pending.effects());
+        yield new Decision(s, effects);
+      }
+    };
+  }
+
+  /**
+   * What a failover finds while it waits for commands and its evidence is incomplete. While the
+   * commands run, VMs may join the group, and nodes may fail or return.
+   */
+  private enum WaitSituation {
+    /** Commands are needed, and the status is up to date. Keep waiting. */
+    SAME_COMMANDS,
+    /** Commands are needed, but the status has to list others. Store them, and keep waiting. */
+    OTHER_COMMANDS,
+    /**
+     * The commands have changed, and a VM has a transient gap. Verify again, because storing the
+     * new commands would record that VM as not recovered.
+     */
+    GAP_MAY_CLEAR,
+    /** No command is needed, and some VMs could start. Verify again, so that they do. */
+    SOME_VMS_VERIFIED,
+    /**
+     * No command is needed and no VM is verified, in a planned failover. Verify again, which has a
+     * short deadline, because a rollback can start the VMs at the source.
+     */
+    PLANNED_WITH_GAPS,
+    /**
+     * The same in an emergency in which no user was asked to act, the agents' time is up, and no
+     * gap may clear. Verify again, so that it fails without waiting for the operator timeout.
+     */
+    EMERGENCY_STRANDED,
+    /**
+     * The same in any other emergency: a user or an agent may still be at work, or a gap may clear.
+     * Keep waiting, because the source may be unable to take the VMs back.
+     */
+    EMERGENCY_MAY_RECOVER
+  }
+
+  /**
+   * @param same the status already lists the commands that an administrator has to run
+   */
+  private WaitSituation situation(
+      AwaitingOperator s, VerificationByVm results, PendingCommands pending, boolean same) {
+    if (!results.commands().isEmpty()) {
+      if (same) {
+        return WaitSituation.SAME_COMMANDS;
+      }
+      return results.anyTransient() ? WaitSituation.GAP_MAY_CLEAR : WaitSituation.OTHER_COMMANDS;
+    }
+    if (results.anyVerified()) {
+      return WaitSituation.SOME_VMS_VERIFIED;
+    }
+    if (!accepted.isEmergency()) {
+      return WaitSituation.PLANNED_WITH_GAPS;
+    }
     boolean stranded = s.commands().isEmpty() && pending.overdue() && !results.anyTransient();
-    if (results.commands().isEmpty()
-        ? results.anyVerified() || !accepted.isEmergency() || stranded
-        : !same && results.anyTransient()) {
-      Instant deadline = observed.now().plus(accepted.limits().data());
-      return Decision.of(new Proving(accepted, s.proofFrom(), deadline));
-    }
-    if (!results.commands().isEmpty() && !same) {
-      return Decision.of(awaitingOperator(results, s.proofFrom(), s.deadline()));
-    }
-    List<Effect> effects = new ArrayList<>(inspectSource(s).effects());
-    effects.addAll(pending.effects());
-    return new Decision(s, effects);
+    return stranded ? WaitSituation.EMERGENCY_STRANDED : WaitSituation.EMERGENCY_MAY_RECOVER;
   }
 
   Decision grant(Granting s, ObservedOwnership current) {

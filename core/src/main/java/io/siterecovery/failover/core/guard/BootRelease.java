@@ -14,9 +14,20 @@ import java.util.TreeSet;
 
 /**
  * Decides which of a group's VMs the start guard may release after a node of their site has booted.
+ * {@code StartGuards}, in failover-verticles, explains the guard and gives an example.
  *
- * <p>Safety: a released VM starts as soon as its cluster wants it to. So either the site owns the
- * VM, or the VM is off there and the fence keeps it off.
+ * <p>A released VM starts as soon as its cluster wants it to, and a site that returns from a power
+ * cut still wants to run the VMs that have failed over. Holding all VMs until the site is cleaned
+ * up would let one stuck VM keep the others down, so each VM is decided separately.
+ *
+ * <p><b>A VM is released only if it may run at the site, or if it is off there and the fence keeps
+ * it off.</b> It may run if the site owns its group, the group is not frozen, and the VM is not one
+ * that a failover left unrecovered. Being halted is not enough to be off, because a VMI, a launcher
+ * pod or a pending start request from before the outage can still boot the guest.
+ *
+ * <p>A group that has never had an active site cannot have failed over, so its VM may run if it is
+ * known to be off at the other site. A VM that is still waiting to join the group where it runs, or
+ * that belongs to another group, is not held on this group's account.
  *
  * @param held VMs that must not start at the site yet
  * @param mustBeOff VMs that are released because they are off. The observation may predate the loss

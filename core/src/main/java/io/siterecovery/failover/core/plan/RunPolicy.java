@@ -16,11 +16,54 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides the progress of a run that has started. Pure.
+ * Decides the progress of a recovery run that has started. Pure.
  *
- * <p>A planned run holds all its groups, stopped and verified, before it commits. Until the commit
- * is stored, no group is released and any failure rolls all of them back. Afterwards nothing is
- * rolled back, because half a service at each site helps nobody. An emergency commits at once.
+ * <h2>The problem</h2>
+ *
+ * <p>A service consists of several groups of VMs, such as a database and its clients. A recovery
+ * plan puts them into <em>stages</em>, with hooks and approvals in between, and a <em>run</em>
+ * carries the plan out once. Each group has its own ownership and its own Failover, whose transfer
+ * cannot be undone. Yet a planned run should not leave half of the service at each site.
+ *
+ * <h2>Why the obvious way fails</h2>
+ *
+ * <p>The obvious way is to fail the groups over one after another. If the third one then fails
+ * verification, two are already at the target, and bringing them back takes two more failovers,
+ * which can fail as well. Dry runs beforehand do not prevent that, because replication can be
+ * verified only after the VMs have stopped. Clients also have to stop before their database but
+ * start after it, so no single order of whole failovers is right.
+ *
+ * <p>A run is therefore a two-phase commit. It creates each Failover with a <em>hold</em>, which
+ * lets it stop and verify its group but not transfer it. It does so from the last stage to the
+ * first. When all groups are held, it stores the <em>commit</em>, {@code status.committedAt}. Then
+ * it releases the holds from the first stage to the last.
+ *
+ * <h2>The invariant</h2>
+ *
+ * <p><b>No hold is released before the commit is stored, and a planned run commits only when all
+ * its groups are stopped and verified.</b> Before the commit, a failure or a cancellation rolls all
+ * groups back. After it, the run goes forward, and even a cancellation starts the remaining groups.
+ * {@link #proceed} makes that choice. A held group is given up after the commit only if someone
+ * else intervenes: an emergency run takes it over, or a user fails another of the run's groups back
+ * ({@link Overtaking}).
+ *
+ * <p>A run acts on groups only by creating, releasing and cancelling Failovers. A bug here can
+ * therefore break the order, but cannot let a VM write at both sites. Each attempt is stored before
+ * its Failover or Job is created, under a name that follows from the attempt, so an instance that
+ * takes over repeats nothing. A hold expires, so the groups of an abandoned run do not stay
+ * stopped.
+ *
+ * <p>An emergency run commits at once, because the service is already down and every group that
+ * starts is a gain. A test run goes through the same stages with TestFailovers, and commits when
+ * the disks are copied.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>A plan has the stages db and web. The run stops and holds web, and then db. If db fails
+ * verification, nothing has been transferred: db restarts at the source, and then web. If db
+ * passes, the run commits, releases db, waits until it runs at the target, and releases web. If the
+ * source loses its power between the two, web still goes forward without data loss, provided that
+ * the source's admission policy enforces its fence.
  */
 public final class RunPolicy {
 

@@ -24,11 +24,32 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Compares the data of two replicas that are not connected to each other, by their data generations
- * or else by the time when each was last in sync with the other site.
+ * Decides which of two replicas at the target has older data. {@link TargetReplicas} explains why a
+ * failover has to know, and gives an example.
  *
- * <p>Safety: a replica that lost its network some time ago does not know that it has missed writes.
- * DRBD reports it as {@code Consistent} or, without a quorum option, even {@code UpToDate}.
+ * <p>A replica that lost its network does not know that it has missed writes, so its disk state
+ * does not tell. DRBD finds out when the two connect, but a failover cannot wait for that. The
+ * times at which they lost the source are not enough either: each connection times out separately,
+ * so two nodes notice the same power cut seconds apart, and an agent that restarts may no longer
+ * know the time.
+ *
+ * <p>{@link #isOlder} therefore uses the first of these that applies:
+ *
+ * <ol>
+ *   <li>If the replicas are connected, or one has caught up with the other since the source was
+ *       lost, that one is not older.
+ *   <li>DRBD's data generations decide if one replica has left the other's generation behind. They
+ *       are stored on disk, so they need no agent to have been watching.
+ *   <li>The times at which each was last in sync with the source decide if they are more than
+ *       {@link #NOTICED_WITHIN} apart.
+ *   <li>The source's last reports decide if it had lost one replica while it still wrote to the
+ *       other, or had marked more blocks as missing on one. Reports that contradict each other
+ *       decide nothing.
+ * </ol>
+ *
+ * <p><b>A replica is called older only on positive evidence.</b> "Not older" therefore does not
+ * mean "as recent": it is also the answer in both directions if nothing is known. A guess could set
+ * aside the best replica, or all of them.
  *
  * @param sources the last reports of the site that wrote, however old they are
  * @param sourcesOfVm the same for all disks of the VM; lazy, because finding them scans the group

@@ -26,9 +26,64 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Divides the replicas of one resource at the target of an emergency failover into usable ones,
- * from which a VM could run, and those with problems. One usable replica is enough to recover the
- * VM.
+ * Divides the replicas of one DRBD resource at the target of an emergency failover into usable
+ * ones, from which a VM may start, and those with problems.
+ *
+ * <h2>The problem</h2>
+ *
+ * <p>The target can have several replicas of a disk, and a disaster rarely hits them at the same
+ * moment. One may have lost its network minutes before the source failed, and another may have no
+ * running agent. One good replica is enough to recover the VM, so a broken node should not keep it
+ * down. But the choice is final: once the VM has written to an older replica, the newer one has
+ * diverged from it, and a repair discards writes that had survived the disaster.
+ *
+ * <h2>Why the obvious way fails</h2>
+ *
+ * <p>The obvious way is to take any replica that DRBD calls UpToDate. But a replica that was cut
+ * off does not know what it has missed. DRBD reports it as Consistent or, without a quorum option,
+ * even as UpToDate. And the best replica may be reported as merely Consistent, because it has just
+ * lost its Primary. The disk state alone therefore does not rank them.
+ *
+ * <p>Choosing among the replicas that report right now fails too, because the agent of the newest
+ * one may just be restarting. Waiting for all of them fails when a node is dead.
+ *
+ * <h2>The invariant</h2>
+ *
+ * <p><b>A replica is usable only if its report is current, it has no problem of its own, and no
+ * other reporting replica at the target with an intact disk is known to have newer data.</b> A node
+ * that is not usable is skipped only if the failover is confirmed, as with {@code force: true},
+ * another replica is usable, and no node is being awaited for its newer data ({@link
+ * #maySkipOthers}). Whether the source can still write is a separate question, which {@link
+ * EmergencyProof} answers.
+ *
+ * <p>The constructor applies this in order:
+ *
+ * <ol>
+ *   <li>A replica without a current report gets a problem. Its last report is still used to tell
+ *       how old its data is.
+ *   <li>{@link ReplicaProblems} checks each reporting replica by itself. Those that pass are usable
+ *       so far.
+ *   <li>A usable replica that {@link DataAge} shows to be older than another is set aside. If DRBD
+ *       would still let a VM start from it, it has to be taken down first ({@link
+ *       #olderOnesThatStart}).
+ *   <li>A node that may have newer data is awaited if Kubernetes still calls it Ready some time
+ *       after its last heartbeat, because its agent alone may have failed. A forced promotion also
+ *       waits for a node that has only just stopped reporting.
+ *   <li>While no replica is usable but one may soon be, the problems of all nodes count as
+ *       transient, so that a dead node does not end the wait.
+ * </ol>
+ *
+ * <p>The comparison can be inconclusive. If nothing shows which of two disconnected replicas is
+ * newer, both stay usable, and the VM may start from the older one. The reported data loss allows
+ * for that.
+ *
+ * <h2>Example</h2>
+ *
+ * <p>The source's node s1 replicates to n2 and n3. At 10:00, n2 loses its network, and s1 goes on
+ * writing to n3. At 10:05 the source loses its power, and n2 comes back without a connection to n3.
+ * Both disks look intact. DataAge finds that n2 is older, so only n3 is usable. If n3's agent has
+ * been down for a minute while its Node stays Ready, the failover waits for that agent, even with
+ * {@code force: true}, and does not give up five minutes of writes.
  */
 final class TargetReplicas {
 
