@@ -57,8 +57,17 @@ public record MarkdownLinks(Path root) {
   }
 
   List<Path> pages() throws IOException {
+    return files(".*\\.md");
+  }
+
+  /** The files whose name matches a regular expression. */
+  List<Path> files(String name) throws IOException {
+    Pattern wanted = Pattern.compile(name);
     try (Stream<Path> files = Files.walk(root)) {
-      return files.filter(MarkdownLinks::isPage).filter(this::isOurs).toList();
+      return files
+          .filter(file -> wanted.matcher(file.getFileName().toString()).matches())
+          .filter(this::isOurs)
+          .toList();
     }
   }
 
@@ -100,7 +109,7 @@ public record MarkdownLinks(Path root) {
     return true;
   }
 
-  private static Link link(Path page, String written) {
+  static Link link(Path page, String written) {
     int hash = written.indexOf('#');
     String file = hash < 0 ? written : written.substring(0, hash);
     Path target = file.isEmpty() ? page : page.resolveSibling(file).normalize();

@@ -1,5 +1,8 @@
 package io.siterecovery.tests.architecture;
 
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.tests.architecture.MarkdownLinks.Link;
@@ -16,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 class MarkdownLinksTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+  private static final Path MANUAL = ROOT.resolve("docs");
+  private static final Pattern MENTION = Pattern.compile("docs/[a-z0-9/-]+\\.md(#[a-z0-9-]+)?");
 
   private final MarkdownLinks links = new MarkdownLinks(ROOT);
 
@@ -52,18 +58,74 @@ class MarkdownLinksTest {
         assertThat(reached).anyMatch(file -> file.endsWith("FailoverPolicy.java"));
       }
     }
-    List<Path> far = links.pages().stream().filter(page -> !reached.contains(page)).toList();
+    List<Path> far = pagesWithContent().stream().filter(page -> !reached.contains(page)).toList();
     assertThat(far).as("pages that are more than three clicks away").isEmpty();
   }
 
   @Test
   void the_index_lists_every_page_of_the_manual() throws IOException {
-    Path index = ROOT.resolve("docs/README.md");
+    Path index = MANUAL.resolve("README.md");
     List<Path> listed = MarkdownLinks.in(index).stream().map(Link::target).toList();
-    assertThat(links.pages())
-        .filteredOn(page -> index.resolveSibling(page.getFileName()).equals(page))
+    assertThat(pagesWithContent())
+        .filteredOn(page -> page.startsWith(MANUAL) && !page.startsWith(MANUAL.resolve("adr")))
         .filteredOn(page -> !page.equals(index))
-        .isNotEmpty()
+        .hasSizeGreaterThan(40)
         .isSubsetOf(listed);
+  }
+
+  @Test
+  void links_that_released_alerts_and_programs_print_keep_working() throws IOException {
+    List<String> printed = Files.readAllLines(Path.of("src/test/resources/released/links.txt"));
+    assertThat(printed).contains("docs/failover.md#find-unprotected-vms");
+    for (String written : printed) {
+      assertThat(fromRoot(written).isBroken()).as("%s is broken", written).isFalse();
+    }
+  }
+
+  @Test
+  void messages_and_comments_name_pages_where_they_are() throws IOException {
+    List<Link> mentions = new ArrayList<>();
+    for (Path file : links.files(".*\\.(java|ya?ml|txt|sh|ps1|xml|tsx?)")) {
+      // The tests of this class, and the recordings of releases, name other pages on purpose.
+      if (!ROOT.relativize(file).toString().matches(".*(/released/|MarkdownLinksTest).*")) {
+        MENTION
+            .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+            .results()
+            .forEach(found -> mentions.add(fromRoot(found.group())));
+      }
+    }
+    assertThat(mentions).hasSizeGreaterThan(50);
+    for (Link link : mentions) {
+      assertThat(link.isBroken() || forwards(link.target()))
+          .as("%s is missing or has moved", link.written())
+          .isFalse();
+    }
+  }
+
+  @Test
+  void no_page_links_to_one_that_only_forwards() throws IOException {
+    for (Link link : links.all()) {
+      assertThat(forwards(link.target())).as("%s has moved", link).isFalse();
+    }
+  }
+
+  private static Link fromRoot(String written) {
+    return MarkdownLinks.link(ROOT.resolve("README.md"), written);
+  }
+
+  private List<Path> pagesWithContent() throws IOException {
+    List<Path> pages = new ArrayList<>();
+    for (Path page : links.pages()) {
+      if (!forwards(page)) {
+        pages.add(page);
+      }
+    }
+    return pages;
+  }
+
+  private static boolean forwards(Path page) throws IOException {
+    return MarkdownLinks.isPage(page)
+        && Files.exists(page)
+        && Files.readString(page).startsWith("# This page has moved");
   }
 }
