@@ -58,24 +58,25 @@ import java.util.Set;
  *
  * <h2>The invariant</h2>
  *
- * <p><b>Ownership is transferred only by a decision that has itself just found complete evidence,
- * gathered after the fence, that no VM which is to start at the target can write at the source, and
- * that the target has the data to start it.</b> A stored step, a timeout and a missing report are
- * never such evidence. {@link #grant} is the only method here that writes the ownership, and it
- * verifies everything again first.
+ * <p><b>Ownership is transferred only by a decision that has itself just evaluated the evidence: no
+ * VM that is to start at the target can write at the source, and the target has the data to start
+ * it. Only two things can replace evidence from the source: a user's confirmation that it is off,
+ * and a verification that passed under a hold (see below).</b> A timeout, a missing report or the
+ * stored step alone never can. {@link #grant} is the only method here that writes the ownership.
  *
- * <p>"After the fence" needs no clock. The end offsets of the agents' Kafka topics are read after
- * the fence and stored as {@code proofFrom}. A node's report counts only once its agent has seen
- * Kafka acknowledge a record at or beyond that offset. The source's API server is read directly,
- * not from a cache; that is the <em>inspection</em>.
+ * <p>{@link Verification} evaluates the reports and returns {@link Evidence}; "proof" in a name
+ * means the same. A <em>planned</em> failover needs both sites to show that the source has stopped
+ * and that the target has every write. An <em>emergency</em> failover accepts the loss of writes
+ * that never reached the target, but not a second writer. If its source is unreachable, either
+ * DRBD's quorum (a majority of the replicas) must show that the source cannot write, or a user must
+ * confirm with {@code force: true} that it is off. That is trusted unless a report contradicts it.
  *
- * <p>{@link Verification} evaluates the evidence. A <em>planned</em> failover needs both sites to
- * show that the source has stopped and that the target has every write. An <em>emergency</em>
- * failover accepts the loss of writes that never reached the target, but not a second writer. If
- * its source is unreachable, either DRBD's quorum (a majority of the replicas) must show that the
- * source cannot write, or a user must confirm with {@code force: true} that it is off. Such a
- * confirmation is trusted unless a report contradicts it, and whatever rests on it is stored in the
- * status before the transfer.
+ * <p>Evidence must be newer than the fence, which needs no clock. After the fence, the end offsets
+ * of the agents' Kafka topics are stored as {@code proofFrom}. Each heartbeat names the last offset
+ * that Kafka acknowledged to its agent while the agent had nothing left to send. An offset at or
+ * beyond {@code proofFrom} was assigned after the fence, so the agent's reports were complete at a
+ * moment after the fence, and only then do they count. The <em>inspection</em> reads the source's
+ * API server, past all caches, for <em>leftovers</em>: VM instances, pods and volume attachments.
  *
  * <h2>The steps</h2>
  *
@@ -86,23 +87,33 @@ import java.util.Set;
  *
  * <ol>
  *   <li>{@code Proving} ({@link #verify}) waits for transient gaps to clear.
- *   <li>{@code AwaitingOperator} ({@link #awaitOperator}) waits if only commands are missing. Node
- *       agents run those that they can, and the status asks an administrator to run the rest.
+ *   <li>{@code AwaitingOperator} ({@link #awaitOperator}) follows if a VM lacks only commands. Node
+ *       agents run those that they can, and the status asks an administrator to run the rest. VMs
+ *       that are already verified do not wait for an administrator, so the step is then skipped. An
+ *       emergency may also stay here when no command is left ({@link WaitSituation}).
  *   <li>{@code Granting} ({@link #grant}) verifies again, and transfers.
  * </ol>
  *
  * <p>When waiting cannot help or the time is up, a failover that may be partial, as every emergency
  * may, goes on with the verified VMs. The others are recorded as <em>not recovered</em>, stay
- * stopped at both sites, and are left out of later checks. If no VM is verified, or the group has
- * to fail over as a whole, the failover is rolled back: the group returns to the source once that
- * is reachable.
+ * stopped at both sites, and are left out of later checks. If no VM is verified, the group has to
+ * fail over as a whole, or a hold is set, the failover is rolled back: the group returns to the
+ * source once that is reachable. A later failover to the same target can fetch the VMs that were
+ * not recovered, which is a <em>recall</em>. A <em>retry</em> only starts VMs of a group that is
+ * already there.
  *
- * <p>A <em>hold</em> ({@code spec.hold}, unrelated to evidence that holds) parks a verified
- * failover in {@code Proving}, so that a recovery plan can verify all its groups before it
- * transfers any. If the source's API server enforces the fence itself, the VMs stay off there even
- * if that site is cut off or restarts. Only then does an earlier verification stand in for a source
- * that has since been lost ({@code wasHeld}, see {@link HeldProof}). The target is still checked
- * again, and any sign that something has run at the source cancels the earlier result.
+ * <h2>Holds</h2>
+ *
+ * <p>A <em>hold</em> parks a verified failover in {@code Proving}, so that a recovery plan can
+ * verify all its groups before it transfers any. {@code observed.hold()} is the request
+ * ({@code spec.hold}). {@code s.held()} says that the failover is parked: {@link #hold} parks it,
+ * and {@link #keepHeld} checks it again. {@code accepted.wasHeld()} says that this verification
+ * stays valid if the source is lost, even after the hold is released. {@code evidence.holds()} and
+ * {@code Fence.HOLDS} are unrelated to holds: they mean "is complete" and "is enforced".
+ *
+ * <p>{@code wasHeld} needs a planned failover whose source enforces the fence in its API server, so
+ * that the VMs stay off even if that site is cut off or restarts. Any sign that something has run
+ * there clears it ({@link HeldProof}). The target is always checked again before the transfer.
  *
  * <h2>Example</h2>
  *
@@ -170,7 +181,8 @@ final class VerificationSteps {
       return verified(s, evidence, s.deadline());
     }
     VerificationByVm results = proofs.each();
-    // Otherwise a refusal would name the missing inspection as one of its causes.
+    // Wait for the inspection even if the failover is bound to fail. Otherwise its message would
+    // list the missing inspection next to the real cause.
     boolean uninspected = observed.inspection().isEmpty() && observed.source().allStopped();
     if ((results.anyTransient() || uninspected) && !over) {
       return inspectSource(s);
@@ -184,7 +196,10 @@ final class VerificationSteps {
     return Decision.of(awaitingOperator(results, s.proofFrom(), deadline));
   }
 
-  /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
+  /**
+   * How long to wait for commands. A planned failover waits no longer than the failover timeout,
+   * because its VMs are down while it waits, and a rollback can start them at the source.
+   */
   private Duration operatorTimeout() {
     FailoverTimeouts limits = accepted.limits();
     return accepted.isEmergency() || limits.operator().compareTo(limits.failover()) < 0
@@ -202,6 +217,10 @@ final class VerificationSteps {
     return pending(proofs(s.proofFrom(), ownership, true).each(), s.deadline());
   }
 
+  /**
+   * Gives up only the VMs that no command can help ({@code lacking}). The transfer gives up all
+   * that are still {@code unverified}, including those whose commands have not been run.
+   */
   private AwaitingOperator awaitingOperator(
       VerificationByVm results, Map<String, Long> from, Instant deadline) {
     return new AwaitingOperator(
@@ -242,16 +261,20 @@ final class VerificationSteps {
         : hold(s);
   }
 
-  /** A promotion waits for the release, so that a rollback finds the disks unchanged. */
+  /**
+   * Whether a failover with {@code wasHeld} stays parked. Nothing is checked while the source is
+   * unreachable. Commands are ignored, so on this path a forced promotion waits until the hold is
+   * released, and a rollback finds the disks unchanged.
+   */
   private boolean isStillVerified(Proving s, Ownership ownership) {
     return !observed.source().reachable()
         || proofs(s.proofFrom(), ownership, true).together().gaps().isEmpty();
   }
 
   /**
-   * A hold ends at a fixed time, so that losing and regaining the proof cannot extend it. It lasts
-   * while there is no source to return to. Only a fence that the source enforces itself lets the
-   * proof outlast the source.
+   * Parks the failover. The hold's expiry counts from the failover's start, so losing and regaining
+   * the evidence cannot extend it. It is suspended while a failover with {@code wasHeld} cannot
+   * reach its source, because a rollback could not start the VMs there.
    */
   private Decision hold(Proving s) {
     Instant expiry = accepted.startedAt().plus(accepted.limits().operator());
@@ -261,6 +284,8 @@ final class VerificationSteps {
     if (accepted.needsSource()
         && observed.fence() == Fence.UNTRIED
         && !observed.isPast(s.deadline())) {
+      // A dry-run start shows whether the source enforces the fence, which wasHeld requires. Its
+      // result is not stored, so an instance that has taken over must try again.
       return Decision.of(s, new TryFence(accepted.source()));
     }
     boolean outlasts =
@@ -271,7 +296,7 @@ final class VerificationSteps {
     return Decision.of(new Proving(accepted.held(outlasts), s.proofFrom(), true, expiry));
   }
 
-  /** A held failover that loses its proof has the usual time to regain it. */
+  /** A held failover that loses its evidence has the usual time to regain it. */
   private Decision keepHeld(Proving s, Evidence evidence) {
     Instant deadline = observed.now().plus(accepted.limits().data());
     return evidence.holds()
@@ -390,11 +415,13 @@ final class VerificationSteps {
           new FailureCause.SourceLost(accepted.group(), accepted.source(), accepted.target()));
     }
     // Verify again: an instance that was interrupted may have stored this state long ago.
-    // What was overridden after a wait is not waited for a second time.
+    // Some problems can be overridden with force only after the wait for DRBD. If overrides are
+    // stored, count that wait as over, or the same problems would be gaps again.
     Verification proofs = proofs(s.proofFrom(), current.ownership(), !s.overridden().isEmpty());
     Evidence evidence = proofs.together();
     if (accepted.wasHeld() && !evidence.commands().isEmpty()) {
-      // The source was lost a moment ago, and took the target's quorum with it.
+      // A command has become necessary, for example because the target lost its quorum with the
+      // source. This step runs no commands, so go back to the steps that do.
       return Decision.of(new Proving(accepted, s.proofFrom(), s.deadline()));
     }
     if (!evidence.holds()) {
@@ -412,8 +439,9 @@ final class VerificationSteps {
   }
 
   /**
-   * Whether Grant is written although its step is not stored. Earlier releases wrote both at the
-   * same time in a plain planned failover, and may have been stopped in between.
+   * Whether the ownership is already transferred although the stored step is still {@code Proving}.
+   * Only an upgrade finds this: in a plain planned failover, earlier releases wrote the ownership
+   * and the step {@code Granting} at the same time, and could stop with only the first written.
    */
   boolean isGrantedEarly(Ownership ownership) {
     boolean plain =
@@ -435,7 +463,7 @@ final class VerificationSteps {
         && recoveredVms().stream().noneMatch(ownership.notRecovered()::contains);
   }
 
-  /** The VMs from {@code recalled} that are recovered this time. */
+  /** The VMs that a recall recovers, which follow the rest of their group to the target. */
   private Set<String> recoveredVms() {
     Set<String> followers = new HashSet<>(accepted.recalled());
     followers.removeAll(NotRecovered.names(accepted.notRecovered()));
@@ -443,8 +471,9 @@ final class VerificationSteps {
   }
 
   /**
-   * @param waited {@code DRBD_WAIT_TIME} has elapsed: a Consistent disk will not become UpToDate
-   *     automatically
+   * @param waited the wait for DRBD ({@code limits().data()}) counts as over. A disk that is still
+   *     Consistent (intact, but DRBD cannot tell whether it is the latest) is then no longer
+   *     expected to become UpToDate (known to be the latest) without a command
    */
   private Verification proofs(Map<String, Long> from, Ownership ownership, boolean waited) {
     FencingToken claim = ownership.fencingToken(deployment, accepted.group());
