@@ -4,6 +4,7 @@ import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.failover.core.replication.Freshness;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +16,17 @@ import org.jspecify.annotations.Nullable;
  * <h2>The problem</h2>
  *
  * <p>A site is a cluster that runs VMs on replicated disks. An <em>agent</em> on each of its nodes
- * writes the state of those disks, and a <em>heartbeat</em> every second, to the site's Kafka
- * topic. The topic has one partition, so its records are ordered and numbered by <em>offset</em>. A
- * router forwards the latest heartbeat of each agent, with its original offset and the time at
- * which Kafka appended it, to the <em>view</em>: the control plane's in-memory copy of the sites'
- * state, on which it bases its decisions.
+ * writes reports on those disks, and a <em>heartbeat</em> every second, to the site's Kafka topic.
+ * The topic has one partition, so its records are ordered and numbered by <em>offset</em>. A router
+ * forwards them to the <em>view</em>: the control plane's in-memory copy of the sites' state, on
+ * which it bases its decisions. Heartbeats arrive in batches. Each batch has the latest heartbeat
+ * of every known agent, however old, with its original offset and the time at which Kafka appended
+ * it.
  *
- * <p>A heartbeat <em>expires</em> 3 seconds after it was appended. An agent without a later one is
- * <em>silent</em>. Its reports stop counting, and if all agents are silent, that is one of the
- * signs that the site is down and that its VMs should fail over to the other site.
+ * <p>A heartbeat <em>expires</em> 3 seconds ({@link Freshness#PROOF}) after it was appended, and
+ * the agent's reports then stop counting. The agent is <em>silent</em> only if it has really sent
+ * no later one. If all agents are silent, that is one of the signs that the site is down and that
+ * its VMs should fail over to the other site.
  *
  * <h2>Why the obvious way fails</h2>
  *
@@ -45,24 +48,34 @@ import org.jspecify.annotations.Nullable;
  *   <li>A heartbeat of any agent of the site arrives. The topic is ordered, so nothing that was
  *       appended before it is missing ({@link #onHeartbeats}).
  *   <li>The view reaches an <em>end offset</em>, the offset that the topic's next record will get.
- *       Nothing is then missing that was appended before Kafka was asked for it ({@link #passEnd}).
- *       This is needed when all agents are silent. Kafka is asked directly, so its answer does not
- *       wait in the same queues. The oldest answer is kept until it is reached, because a view that
- *       lags behind a growing topic would never reach the newest.
+ *       Nothing is then missing that was appended before Kafka was asked for it
+ *       ({@link #advanceIfEndReached}). This is needed when all agents are silent. Kafka is asked
+ *       directly, so its answer does not wait in the same queues. An answer is kept until it is
+ *       reached, because a view that lags behind a growing topic would never reach the newest. Only
+ *       a smaller one replaces it, which means that Kafka has lost the topic and restarted its
+ *       offsets.
  *   <li>The end offset has stayed the same for more than 3 seconds, so whatever is unread has
  *       expired too ({@link #endsAt}). This is needed because only heartbeats tell this class their
  *       offsets, and a site's last record may be a disk's state.
  * </ol>
  *
- * <p>{@link #nextExpiry()} is the first expiry that this evidence does not cover. Once the clock
- * has passed it, the view is <em>behind</em>: it does not know whether that agent is silent. {@link
- * ViewLag} reports this for both sites. Meanwhile a site keeps its last known status, and failovers
- * wait, for a limited time, instead of deciding. Being behind never makes an expired report count
- * again, and silence never proves that a node is off.
+ * <p>Disk reports need no tracking of their own. The router never lets a heartbeat overtake a
+ * report, so a view that has a heartbeat also has all reports before it.
  *
- * <p>There is one exception. If Kafka is down or keeps failing to answer, waiting cannot bring the
- * heartbeats, so ViewLag advances {@code readUntil} without evidence. A Kafka outage is detected
- * separately, and makes the status of a site unknown instead of down.
+ * <p>{@link #nextExpiry()} is the first expiry that this evidence does not cover. Once the clock
+ * has passed it, the view is <em>behind</em>: it does not know whether that agent is silent.
+ * {@link ViewLag} reports this for both sites. Meanwhile a site keeps its last known status, and a
+ * failover that is verifying waits. By default it waits up to 5 minutes past its deadline, or an
+ * hour in an emergency, and then decides without the expired reports (see {@code Lag} in core).
+ * Silence never proves that a node is off.
+ *
+ * <p>There is one exception to the invariant. If Kafka is down or keeps failing to answer, waiting
+ * cannot bring the heartbeats, so ViewLag advances {@code readUntil} without evidence. A Kafka
+ * outage is detected separately, and makes the status of a site unknown instead of down.
+ *
+ * <p>Append times come from Kafka's clock and all other times from the control plane's, and skew is
+ * not corrected. If Kafka's clock is ahead, heartbeats expire that much later. If it is more than 3
+ * seconds slow, they arrive expired, and their agents count as silent, not as unread.
  *
  * <h2>Example</h2>
  *
@@ -86,16 +99,24 @@ final class ReadPosition {
    */
   private record End(long offset, Instant askedAt, Instant answeredAt) {}
 
+  private static final Comparator<RoutedBeat> BY_TIME =
+      Comparator.comparing(RoutedBeat::appendedAt).thenComparingLong(RoutedBeat::offset);
+
   private final String siteId;
   private List<Instant> expiries = List.of();
   private long nextOffset;
   private Instant readUntil = Instant.MIN;
   private Optional<Instant> nextExpiry = Optional.empty();
 
-  /** The oldest end that the view has not reached. */
+  /** The newest heartbeat in the view, from which {@code nextOffset} was taken. */
+  private @Nullable RoutedBeat newest;
+
+  private Instant newestReadAt = Instant.MIN;
+
+  /** The end that the view has to reach next. Its offset is above {@code nextOffset}. */
   private @Nullable End unreached;
 
-  /** The first answer with the latest end offset. */
+  /** The current end offset as Kafka first reported it, which tells how long it has not moved. */
   private @Nullable End latest;
 
   ReadPosition(String siteId) {
@@ -106,47 +127,52 @@ final class ReadPosition {
     return siteId;
   }
 
-  /** The first expiry of a heartbeat that says nothing about its agent yet. */
+  /**
+   * The earliest expiry that is not before {@code readUntil}. From then on the view is behind,
+   * because a later heartbeat of that agent may be unread.
+   */
   Optional<Instant> nextExpiry() {
     return nextExpiry;
   }
 
-  void onHeartbeats(RoutedBeats heartbeats) {
+  void onHeartbeats(RoutedBeats heartbeats, Instant now) {
     expiries =
         heartbeats.beats().values().stream()
             .map(heartbeat -> Freshness.PROOF.until(heartbeat.appendedAt()))
             .toList();
-    Instant newest = Instant.MIN;
-    for (RoutedBeat heartbeat : heartbeats.beats().values()) {
-      // By time, not by offset: a dead node keeps its offset from before Kafka lost the
-      // topic.
-      if (heartbeat.appendedAt().isAfter(newest)
-          || (heartbeat.appendedAt().equals(newest) && heartbeat.offset() >= nextOffset)) {
-        newest = heartbeat.appendedAt();
-        nextOffset = heartbeat.offset() + 1;
-      }
+    // By time, not by offset: if Kafka loses the topic, offsets restart at 0, but each batch still
+    // has a dead node's last heartbeat with its high offset from the old topic.
+    RoutedBeat last = heartbeats.beats().values().stream().max(BY_TIME).orElse(null);
+    if (last != null && (newest == null || BY_TIME.compare(last, newest) != 0)) {
+      newest = last;
+      newestReadAt = now;
+      nextOffset = last.offset() + 1;
     }
-    readUntil(newest);
-    passEnd();
+    readUntil(last == null ? Instant.MIN : last.appendedAt());
+    advanceIfEndReached();
   }
 
   void endsAt(long offset, Instant askedAt, Instant now) {
+    if (offset < nextOffset && newestReadAt.isBefore(askedAt)) {
+      // The topic ends before a record that the view had read when Kafka was asked. So Kafka has
+      // lost the topic, and the view has read nothing of the new one.
+      nextOffset = 0;
+    }
     End end = new End(offset, askedAt, now);
     End before = latest;
     if (before == null || before.offset() != offset) {
       latest = end;
     } else if (!Freshness.PROOF.isAlive(before.answeredAt(), askedAt)) {
-      // Whatever is unread, no agent has sent anything since. The last record of a site need
-      // not be a heartbeat, so its end may never be reached.
+      // The topic has not grown for more than 3 seconds, so any unread heartbeat has expired.
       readUntil(askedAt);
     }
-    if (unreached == null || offset < unreached.offset() || offset <= nextOffset) {
+    if (unreached == null || offset < unreached.offset()) {
       unreached = end;
     }
-    passEnd();
+    advanceIfEndReached();
   }
 
-  private void passEnd() {
+  private void advanceIfEndReached() {
     if (unreached != null && unreached.offset() <= nextOffset) {
       readUntil(unreached.askedAt());
       unreached = null;

@@ -107,7 +107,7 @@ public final class ViewLag {
             site = new ReadPosition(heartbeats.siteId());
             sites.put(heartbeats.cluster(), site);
           }
-          site.onHeartbeats(heartbeats);
+          site.onHeartbeats(heartbeats, now);
         });
   }
 

@@ -82,6 +82,36 @@ class ViewLagTest {
   }
 
   @Test
+  void an_end_that_the_view_passed_while_kafka_answered_is_reached() {
+    hear("a", 11, 1, 61);
+    hear("a", 14, 2, 63);
+    lag.endsAt("id", 13, at(62), at(63));
+
+    assertThat(lag.isBehind(at(63))).isFalse();
+  }
+
+  @Test
+  void unread_records_of_a_recreated_topic_are_not_taken_for_silence() {
+    hear("a", 1000, 1, 1);
+    lag.endsAt("id", 5, at(5), at(5));
+    assertThat(lag.isBehind(at(5))).isTrue();
+
+    // The router may publish the heartbeat from the old topic again.
+    hear("a", 1000, 1, 6);
+    assertThat(lag.isBehind(at(6))).isTrue();
+
+    hear("a", 6, 7, 7);
+    assertThat(lag.isBehind(at(7))).isFalse();
+  }
+
+  @Test
+  void a_recreated_topic_that_is_empty_shows_silence() {
+    lag.endsAt("id", 0, at(4), at(4));
+
+    assertThat(lag.isBehind(at(4))).isFalse();
+  }
+
+  @Test
   void late_facts_count_once_however_many_there_are() {
     lag.unavailable("id", at(4));
     lag.finished(at(10), at(12));
