@@ -66,9 +66,10 @@ import java.util.stream.Stream;
  *   <li>A usable replica that {@link DataAge} shows to be older than another is set aside. If DRBD
  *       would still let a VM start from it, it has to be taken down first ({@link
  *       #olderOnesThatStart}).
- *   <li>A node that may have newer data is awaited if Kubernetes still calls it Ready some time
- *       after its last heartbeat, because its agent alone may have failed. A forced promotion also
- *       waits for a node that has only just stopped reporting.
+ *   <li>A node without a current report is awaited if Kubernetes still calls it Ready, because its
+ *       agent alone may have failed: at once if its data is known to be newer, and after a minute
+ *       if it only may be. A forced promotion also waits for a node that has only just stopped
+ *       reporting.
  *   <li>While no replica is usable but one may soon be, the problems of all nodes count as
  *       transient, so that a dead node does not end the wait.
  * </ol>
@@ -206,7 +207,7 @@ final class TargetReplicas {
         .filter(report -> situation.replication().ready().contains(report.node()))
         .filter(report -> !usable.isEmpty() && disks(report).findAny().isPresent())
         .filter(report -> disks(report).allMatch(TargetReplicas::mayBeLatest))
-        .filter(report -> isSilentFor(report, isNewest(report) ? TO_RESTART : TO_BE_NOT_READY))
+        .filter(this::hasLostOnlyItsAgent)
         .filter(
             report ->
                 usable.stream()
@@ -214,6 +215,13 @@ final class TargetReplicas {
                         other ->
                             LostPeers.isConnected(other, report.node())
                                 || age.isOlder(report, other)));
+  }
+
+  /** Data that is known to be newer is awaited from the moment that its report is not current. */
+  private boolean hasLostOnlyItsAgent(NodeReport report) {
+    return isNewest(report)
+        ? !reporting.contains(report) && (mayReportSoon(report) || isSilentFor(report, TO_RESTART))
+        : isSilentFor(report, TO_BE_NOT_READY);
   }
 
   private boolean isSilentFor(NodeReport report, Duration time) {

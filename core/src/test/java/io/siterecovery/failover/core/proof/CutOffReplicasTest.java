@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * One host of the target (n2) lost its replication network an hour before the source was lost. Its
@@ -75,9 +77,10 @@ class CutOffReplicasTest extends EmergencyScene {
     assertThat(evaluate().commands()).singleElement().asString().startsWith("on n2: ");
   }
 
-  @Test
-  void the_older_data_is_not_used_while_the_other_host_is_ready_without_its_agent() {
-    third.reportedAt = NOW.minusSeconds(60);
+  @ParameterizedTest
+  @ValueSource(ints = {4, 10, 11, 60})
+  void the_older_data_is_not_used_while_the_other_host_is_ready_without_its_agent(int seconds) {
+    third.reportedAt = NOW.minusSeconds(seconds);
 
     Evidence ready = evaluate(both().withReady(Set.of("n2", "n3")));
 
