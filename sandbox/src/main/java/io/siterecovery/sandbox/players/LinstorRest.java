@@ -1,5 +1,12 @@
 package io.siterecovery.sandbox.players;
 
+import static io.siterecovery.sandbox.players.LinstorReplies.LOST;
+import static io.siterecovery.sandbox.players.LinstorReplies.NO_ENDPOINTS;
+import static io.siterecovery.sandbox.players.LinstorReplies.absent;
+import static io.siterecovery.sandbox.players.LinstorReplies.done;
+import static io.siterecovery.sandbox.players.LinstorReplies.refused;
+import static io.siterecovery.sandbox.players.LinstorReplies.unknown;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -7,11 +14,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.sandbox.kubernetes.api.ProxiedService;
 import io.siterecovery.sandbox.players.DrbdResources.ReplicaState;
 import io.siterecovery.sandbox.players.LinstorCallListener.Stage;
+import io.siterecovery.sandbox.players.LinstorSnapshots.Snapshot;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,9 +31,7 @@ import java.util.function.Predicate;
 
 /**
  * Simulates the LINSTOR controller's REST API for snapshots and replicas, as recorded from version
- * 1.33.3, including its bugs. It reports success for nodes that are offline. It rejects a resyncing
- * replica only after it has suspended all writes. If a snapshot of several disks fails, it leaves
- * all but the first suspended.
+ * 1.33.3, including its bugs. It reports success for nodes that are offline.
  */
 public final class LinstorRest implements ProxiedService {
 
@@ -43,49 +48,16 @@ public final class LinstorRest implements ProxiedService {
     ANSWER_LOST
   }
 
-  private static final long ERROR = 0xC000_0000_0000_0000L;
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final String POOL = "fast";
-  private static final Duration A_MINUTE = Duration.ofMinutes(1);
   private static final long FREE_KIB = 1L << 30;
-
-  /** The API server's response when the controller is unreachable. */
-  private static final Response LOST =
-      new Response(
-          504,
-          JSON.objectNode()
-              .put("kind", "Status")
-              .put("reason", "Timeout")
-              .put("message", "the server was unable to return a response"));
-
-  /** The API server's response once the controller's pod is not ready. */
-  private static final Response NO_ENDPOINTS =
-      new Response(
-          503,
-          JSON.objectNode()
-              .put("kind", "Status")
-              .put("reason", "ServiceUnavailable")
-              .put("message", "no endpoints available for service \"linstor-controller\""));
 
   private static final String DEFAULT_GROUP = "DfltRscGrp";
   private static final String CLASS_GROUP = "sc-replicated";
   private static final String FIRST_NODE = "Linstor/Drbd/InitialUptoDateOn";
 
-  /**
-   * @param properties those that the resource definition had
-   */
-  private record Snapshot(
-      String name,
-      String resource,
-      List<String> nodes,
-      boolean successful,
-      List<Long> kib,
-      Instant at,
-      JsonNode properties) {}
-
   private final DrbdWorld drbd;
-  private final Duration pause;
-  private final Map<String, Snapshot> snapshots = new TreeMap<>();
+  private final LinstorSnapshots snapshots;
   private final Map<String, Map<String, String>> properties = new TreeMap<>();
 
   /** Resource definitions that were created here, with the sizes of their volumes. */
@@ -109,7 +81,8 @@ public final class LinstorRest implements ProxiedService {
    */
   public LinstorRest(DrbdWorld drbd, Duration pause) {
     this.drbd = drbd;
-    this.pause = pause;
+    this.snapshots =
+        new LinstorSnapshots(drbd, pause, pauses, resource -> described(resource).path("props"));
   }
 
   public void fault(InjectedFault next) {
@@ -151,7 +124,7 @@ public final class LinstorRest implements ProxiedService {
 
   /** Names of all snapshots and of all definitions that were made here. */
   public synchronized List<String> leftovers() {
-    List<String> all = new ArrayList<>(snapshots.keySet());
+    List<String> all = new ArrayList<>(snapshots.keys());
     all.addAll(definitions.keySet());
     properties.forEach(
         (resource, props) -> props.keySet().forEach(key -> all.add(resource + " " + key)));
@@ -178,7 +151,7 @@ public final class LinstorRest implements ProxiedService {
     String call = request.method() + " " + String.join("/", path);
     callListener.onCall(Stage.ASKED, call);
     if (hanging.test(call)) {
-      LockSupport.parkNanos(A_MINUTE.toNanos());
+      LockSupport.parkNanos(LinstorSnapshots.A_MINUTE.toNanos());
       return LOST;
     }
     if (!drbd.hasController()) {
@@ -196,7 +169,9 @@ public final class LinstorRest implements ProxiedService {
               ? command(200, "node", "lost", path.get(1))
               : new Response(200, nodes());
       case "view" -> new Response(200, view(path.get(1), request.query()));
-      case "actions" -> takeSnapshots(request.body().path("snapshots"));
+      case "actions" ->
+          snapshots.take(
+              request.body().path("snapshots"), fault.getAndSet(InjectedFault.NONE), callListener);
       case "resource-definitions" -> definition(request, path);
       default -> refused(404, 0, "no such path");
     };
@@ -238,10 +213,7 @@ public final class LinstorRest implements ProxiedService {
               .put("supports_snapshots", true);
         }
       }
-      default ->
-          snapshots.values().stream()
-              .filter(s -> resources.contains(s.resource()))
-              .forEach(s -> all.add(json(s)));
+      default -> all.addAll(snapshots.of(resources));
     }
     return all;
   }
@@ -268,111 +240,6 @@ public final class LinstorRest implements ProxiedService {
       if (online) {
         one.putObject("state").put("in_use", replica.open());
       }
-    }
-  }
-
-  private static ObjectNode json(Snapshot snapshot) {
-    ObjectNode json = JSON.objectNode().put("name", snapshot.name());
-    json.put("resource_name", snapshot.resource());
-    snapshot.nodes().forEach(json.putArray("nodes")::add);
-    ArrayNode copies = json.putArray("snapshots");
-    for (String node : snapshot.nodes()) {
-      copies
-          .addObject()
-          .put("node_name", node)
-          .put("create_timestamp", snapshot.at().toEpochMilli());
-    }
-    json.putArray("flags").add(snapshot.successful() ? "SUCCESSFUL" : "FAILED_DEPLOYMENT");
-    ArrayNode volumes = json.putArray("volume_definitions");
-    for (int number = 0; number < snapshot.kib().size(); number++) {
-      volumes.addObject().put("volume_number", number).put("size_kib", snapshot.kib().get(number));
-    }
-    return json;
-  }
-
-  private Response takeSnapshots(JsonNode requests) {
-    InjectedFault now = fault.getAndSet(InjectedFault.NONE);
-    List<String> resources = requests.findValuesAsText("resource_name");
-    for (JsonNode request : requests) {
-      String resource = request.path("resource_name").asText();
-      if (drbd.resources().replicas(resource).isEmpty()) {
-        return refused(404, 301, "Resource definition '" + resource + "' not found.");
-      }
-      synchronized (this) {
-        if (snapshots.containsKey(key(resource, request.path("name").asText()))) {
-          return refused(500, 514, "A snapshot definition with the name exists");
-        }
-      }
-    }
-    resources.forEach(resource -> suspend(resource, true));
-    callListener.onCall(Stage.SUSPENDED, "POST actions/snapshot/multi");
-    LockSupport.parkNanos(pause.toNanos());
-    if (now == InjectedFault.HANGS_HALFWAY) {
-      LockSupport.parkNanos(A_MINUTE.toNanos());
-      return LOST;
-    }
-    if (!drbd.hasController() || now == InjectedFault.DIES_HALFWAY) {
-      return LOST;
-    }
-    boolean resyncs = false;
-    for (JsonNode request : requests) {
-      for (ReplicaState replica :
-          drbd.resources().replicas(request.path("resource_name").asText())) {
-        resyncs |=
-            drbd.linstor().isOnline(replica.node())
-                && nodesOf(request).contains(replica.node())
-                && !replica.disk().equals("UpToDate");
-      }
-    }
-    boolean fails = resyncs || now == InjectedFault.REFUSED_BY_A_NODE;
-    synchronized (this) {
-      for (JsonNode request : requests) {
-        String resource = request.path("resource_name").asText();
-        String name = request.path("name").asText();
-        drbd.writes().copy(DrbdOperator.contentOf(resource), key(resource, name));
-        snapshots.put(
-            key(resource, name),
-            new Snapshot(
-                name,
-                resource,
-                nodesOf(request),
-                !fails,
-                drbd.resources().sizesKib(resource),
-                Instant.now(),
-                described(resource).path("props")));
-      }
-    }
-    (fails ? resources.subList(0, 1) : resources).forEach(resource -> suspend(resource, false));
-    if (resyncs) {
-      return refused(500, 979, "Cannot take snapshot from non-UpToDate DRBD device.");
-    }
-    if (fails) {
-      return refused(500, 998, "Failed to create snapshot of file volume");
-    }
-    return now == InjectedFault.ANSWER_LOST ? LOST : done(201);
-  }
-
-  /** Without a list, a snapshot is taken on every online node that has a disk. */
-  private List<String> nodesOf(JsonNode request) {
-    return request.has("nodes")
-        ? request.path("nodes").valueStream().map(JsonNode::asText).toList()
-        : drbd.resources().replicas(request.path("resource_name").asText()).stream()
-            .filter(replica -> replica.diskful() && drbd.linstor().isOnline(replica.node()))
-            .map(ReplicaState::node)
-            .toList();
-  }
-
-  private void suspend(String resource, boolean suspended) {
-    if (suspended) {
-      pauses.suspended(resource);
-    }
-    for (ReplicaState replica : drbd.resources().replicas(resource)) {
-      if (drbd.linstor().isOnline(replica.node())) {
-        drbd.admin().suspend(replica.node(), resource, suspended);
-      }
-    }
-    if (!suspended) {
-      pauses.resumed(resource);
     }
   }
 
@@ -405,7 +272,7 @@ public final class LinstorRest implements ProxiedService {
           yield unknown();
         }
         change(resource, request.body());
-        suspend(resource, false);
+        snapshots.suspend(resource, false);
         yield done(200);
       }
       default -> delete(resource);
@@ -467,7 +334,7 @@ public final class LinstorRest implements ProxiedService {
     if (!exists(resource)) {
       return absent();
     }
-    if (snapshots.values().stream().anyMatch(s -> s.resource().equals(resource))) {
+    if (!snapshots.of(List.of(resource)).isEmpty()) {
       return refused(500, 514, "Cannot delete '" + resource + "' because it has snapshots");
     }
     if (drbd.resources().replicas(resource).stream().anyMatch(ReplicaState::open)) {
@@ -485,11 +352,10 @@ public final class LinstorRest implements ProxiedService {
     if (path.getFirst().equals("volume-definitions")) {
       return volumeDefinitions(request, resource);
     }
-    String key = key(resource, path.get(1));
     if (path.getFirst().equals("snapshots")) {
-      return snapshots.remove(key) == null ? absent() : done(200);
+      return snapshots.remove(resource, path.get(1)) ? done(200) : absent();
     }
-    Snapshot from = snapshots.get(key);
+    Snapshot from = snapshots.get(resource, path.get(1)).orElse(null);
     String copy = request.body().path("to_resource").asText();
     if (from == null || !definitions.containsKey(copy)) {
       return unknown();
@@ -531,7 +397,8 @@ public final class LinstorRest implements ProxiedService {
 
   /** The copy gets the original's properties, and the DRBD options of its own resource group. */
   private void restore(Snapshot from, String copy, List<String> nodes) {
-    drbd.writes().copy(key(from.resource(), from.name()), DrbdOperator.contentOf(copy));
+    drbd.writes()
+        .copy(LinstorSnapshots.key(from.resource(), from.name()), DrbdOperator.contentOf(copy));
     override(copy, from.properties());
     firstNodes.put(copy, from.nodes().getFirst().toUpperCase(Locale.ROOT));
     drbd.resources()
@@ -546,33 +413,5 @@ public final class LinstorRest implements ProxiedService {
                     .filter(_ -> CLASS_GROUP.equals(groups.get(copy)))
                     .orElse(new Options(Protocol.C, Quorum.OFF))));
     drbd.linstor().inheritTieBreaker(from.resource(), copy);
-  }
-
-  private static String key(String resource, String snapshot) {
-    return resource + "@" + snapshot;
-  }
-
-  private static Response unknown() {
-    return refused(404, 301, "Resource definition not found.");
-  }
-
-  /** The deletion of something that does not exist succeeds with a warning. */
-  private static Response absent() {
-    ArrayNode response = JSON.arrayNode();
-    response.addObject().put("ret_code", Long.MIN_VALUE | 3000).put("message", "not found");
-    return new Response(200, response);
-  }
-
-  private static Response done(int code) {
-    ArrayNode response = JSON.arrayNode();
-    response.addObject().put("ret_code", 17_563_649L).put("message", "done");
-    return new Response(code, response);
-  }
-
-  /** The errors are listed among messages of success. */
-  private static Response refused(int code, int why, String message) {
-    ArrayNode response = (ArrayNode) done(code).body();
-    response.addObject().put("ret_code", ERROR | why).put("message", message);
-    return new Response(code, response);
   }
 }
