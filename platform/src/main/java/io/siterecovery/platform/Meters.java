@@ -2,6 +2,7 @@ package io.siterecovery.platform;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 
@@ -57,6 +59,18 @@ public final class Meters implements AutoCloseable {
             Gauge.builder(metric.meterName(), value::get)
                 .description(metric.description())
                 .tags(tags(metric, labels))
+                .register(registry));
+  }
+
+  /** Registers a counter that something else increments. */
+  public void counter(Metric metric, LongSupplier value) {
+    check(metric, Kind.COUNTER);
+    // Micrometer holds the object weakly and the function strongly, so the function has the value.
+    registered(
+        () ->
+            FunctionCounter.builder(metric.meterName(), metric, _ -> (double) value.getAsLong())
+                .description(metric.description())
+                .tags(tags(metric, Map.of()))
                 .register(registry));
   }
 

@@ -79,6 +79,11 @@ public enum Metric {
       "VM starts and stops that could not use the intended method; each has a Warning Event",
       Label.TENANT,
       Label.FALLBACK),
+  RECONCILES(
+      "site_recovery_reconciles",
+      Kind.COUNTER,
+      "reconciliations, whether or not they changed anything",
+      Label.TENANT),
   RECONCILE_ERRORS(
       "site_recovery_reconcile_errors",
       Kind.COUNTER,
@@ -129,6 +134,10 @@ public enum Metric {
       Label.SECRET),
   TENANTS_RUNNING(
       "site_recovery_tenants_running", Kind.GAUGE, "deployments that this instance runs"),
+  ALLOCATED_BYTES(
+      "site_recovery_allocated_bytes",
+      Kind.COUNTER,
+      "heap memory that this instance has allocated"),
   PARTITIONS_HELD(
       "site_recovery_partitions_held",
       Kind.GAUGE,

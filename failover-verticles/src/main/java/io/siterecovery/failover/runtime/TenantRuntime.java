@@ -2,6 +2,7 @@ package io.siterecovery.failover.runtime;
 
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
+import io.siterecovery.platform.Metric;
 import io.siterecovery.platform.Urgency;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -84,7 +85,12 @@ public final class TenantRuntime {
   }
 
   private ReconcileLoop loop(TenantExecutor on, String subject, ReconcileLoop.Step step) {
-    return new ReconcileLoop(on, ports.clock(), jitter, errors, subject, step);
+    ReconcileLoop.Step counted =
+        () -> {
+          ports.counters().count(Metric.RECONCILES, Map.of());
+          return step.run();
+        };
+    return new ReconcileLoop(on, ports.clock(), jitter, errors, subject, counted);
   }
 
   /** For work that is not a reconcile. A queue debounces its keys with {@code enqueueAfter}. */

@@ -5,6 +5,7 @@ import static io.vertx.micrometer.MetricsDomain.HTTP_CLIENT;
 import static io.vertx.micrometer.MetricsDomain.NAMED_POOLS;
 import static io.vertx.micrometer.MetricsDomain.NET_CLIENT;
 
+import com.sun.management.ThreadMXBean;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -38,6 +39,7 @@ import io.vertx.micrometer.MetricsDomain;
 import io.vertx.micrometer.MicrometerMetricsFactory;
 import io.vertx.micrometer.MicrometerMetricsOptions;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Clock;
@@ -148,6 +150,10 @@ public final class ControlPlane {
     new JvmThreadMetrics().bindTo(metrics);
     new ProcessorMetrics().bindTo(metrics);
     Meters meters = new Meters(metrics, Map.of());
+    // Micrometer's own count advances only with a collection, which may be minutes away.
+    meters.counter(
+        Metric.ALLOCATED_BYTES,
+        ManagementFactory.getPlatformMXBean(ThreadMXBean.class)::getTotalThreadAllocatedBytes);
     meters.gauge(Metric.TENANTS_RUNNING, Map.of(), () -> tenants.names().size());
     meters.gauge(Metric.PARTITIONS_HELD, Map.of(), () -> membership.share().held().size());
     meters.gauge(

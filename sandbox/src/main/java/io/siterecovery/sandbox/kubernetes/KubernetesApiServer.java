@@ -10,6 +10,7 @@ import io.siterecovery.sandbox.kubernetes.auth.User;
 import io.siterecovery.sandbox.kubernetes.faults.Faults;
 import io.siterecovery.sandbox.kubernetes.http.Listener;
 import io.siterecovery.sandbox.kubernetes.http.OpenStreams;
+import io.siterecovery.sandbox.kubernetes.http.RequestCounts;
 import io.siterecovery.sandbox.kubernetes.http.WriteRequests;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import io.siterecovery.sandbox.kubernetes.resources.Cluster;
@@ -115,6 +116,7 @@ public final class KubernetesApiServer implements AutoCloseable {
   private final Cluster cluster = new Cluster();
   private final OpenStreams streams = new OpenStreams();
   private final WriteRequests writes = new WriteRequests();
+  private final RequestCounts counts = new RequestCounts();
   private final Faults faults =
       new Faults(streams::drop, streams::release, cluster.reader()::freeze);
 
@@ -237,7 +239,14 @@ public final class KubernetesApiServer implements AutoCloseable {
     if (deployment == null) {
       Listener listener =
           new Listener(
-              cluster, credential, authority.certificatePem(), faults, streams, writes, port);
+              cluster,
+              credential,
+              authority.certificatePem(),
+              faults,
+              streams,
+              writes,
+              counts,
+              port);
       deployment = await(vertx.deployVerticle(listener));
       port = listener.actualPort();
     }
@@ -251,6 +260,10 @@ public final class KubernetesApiServer implements AutoCloseable {
   /** The last write requests of all users, including those without an effect. */
   public WriteRequests writeRequests() {
     return writes;
+  }
+
+  public RequestCounts requestCounts() {
+    return counts;
   }
 
   /**

@@ -15,8 +15,12 @@ final class Figures {
 
   /** Adds a value rounded to three decimals. A shared machine offers no more precision. */
   Figures with(String name, double value) {
-    figures.put(name, Math.round(value * THOUSANDTHS) / THOUSANDTHS);
+    figures.put(name, rounded(value));
     return this;
+  }
+
+  static double rounded(double value) {
+    return Math.round(value * THOUSANDTHS) / THOUSANDTHS;
   }
 
   Figures with(String name, long value) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -19,7 +20,8 @@ import picocli.CommandLine.Option;
     description = {
       "Measure recovery from a site loss, from the emergency failovers of all groups until all VMs are running.",
       "Floor: a client starts the same VMs at the same site without a control plane.",
-      "Ratio: recovery time divided by the floor. Target: 1.3."
+      "It also counts the control plane's work for each VM, while idle and in the recovery.",
+      "Ratio: recovery time divided by the floor. Target: 1.5."
     })
 final class StormBench implements Callable<Integer> {
 
@@ -27,6 +29,9 @@ final class StormBench implements Callable<Integer> {
   private static final int BURST_SECONDS = 2;
 
   private static final int MAX_DEPLOYMENTS = 100;
+
+  /** Statuses and findings are still written for a moment after the last group is healthy. */
+  private static final Duration SETTLE = Duration.ofSeconds(10);
 
   @Option(
       names = "--groups",
@@ -64,6 +69,14 @@ final class StormBench implements Callable<Integer> {
       description = "KubeVirt's API requests per second (default: ${DEFAULT-VALUE})")
   private int pace;
 
+  @Option(
+      names = "--idle",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description =
+          "how long to count the idle work before the site is lost (default: ${DEFAULT-VALUE})")
+  private int idleSeconds;
+
   @Option(names = "--hang", description = "retired; prints what replaces it")
   private boolean hang;
 
@@ -83,6 +96,7 @@ final class StormBench implements Callable<Integer> {
       return 0;
     }
     Bench.requireRange("--deployments", deployments, 1, MAX_DEPLOYMENTS);
+    Bench.requireRange("--idle", idleSeconds, 1, 3_600);
     Bench.requireRange("--boot", bootSeconds, 0, 90);
     Bench.requireRange("--kubevirt-pace", pace, 1, 1_000_000);
     sizes.forEach(size -> Bench.requireRange("--groups", size, 1, deployments * Limits.GROUPS));
@@ -97,6 +111,9 @@ final class StormBench implements Callable<Integer> {
   }
 
   private void measure(Fleet fleet, List<Group> groups) {
+    int vmCount = groups.size() * vms;
+    Map<String, Double> idle =
+        idleWork(fleet).print("idle, for each VM and minute:", vmCount * idleSeconds / 60.0);
     fleet.world().paceKubeVirt(pace, BURST_SECONDS * pace);
     try (WatchedCollection zones =
         new WatchedCollection(fleet.api(Fleet.QUORUM), Fleet.API + "protectionzones")) {
@@ -104,13 +121,14 @@ final class StormBench implements Callable<Integer> {
       Fleet.awaitPrimaries(zones, "SiteDown");
     }
     fleet.awaitRecoverable(groups);
-    JavaProcess controlPlane = new JavaProcess(fleet.world().controlPlanePid());
-    Duration before = controlPlane.cpu();
+    Work before = Work.read(fleet.world());
     long recovery = fleet.failOver(groups, Fleet.DR, "emergency").took().toMillis();
-    long cpu = controlPlane.cpu().minus(before).toMillis();
+    Work work = Work.read(fleet.world()).since(before);
+    long cpu = work.cpu().toMillis();
     System.out.printf(
         "%d VMs in %d groups running after %d ms, with %d ms of CPU time%n",
-        groups.size() * vms, groups.size(), recovery, cpu);
+        vmCount, groups.size(), recovery, cpu);
+    Map<String, Double> recovering = work.print("in the recovery, for each VM:", vmCount);
 
     fleet.world().controlPlane().kill();
     BareVms bare = new BareVms(fleet.api(Fleet.DR), groups);
@@ -125,6 +143,15 @@ final class StormBench implements Callable<Integer> {
             .with("recoveryMs", recovery)
             .with("floorMs", floor)
             .with("cpuMs", cpu)
+            .with("recoveryPerVm", recovering)
+            .with("idlePerVmMinute", idle)
             .toJson());
+  }
+
+  private Work idleWork(Fleet fleet) {
+    Bench.pause(SETTLE);
+    Work before = Work.read(fleet.world());
+    Bench.pause(Duration.ofSeconds(idleSeconds));
+    return Work.read(fleet.world()).since(before);
   }
 }

@@ -66,6 +66,7 @@ public final class Listener extends VerticleBase {
   private final Faults faults;
   private final OpenStreams streams;
   private final WriteRequests writes;
+  private final RequestCounts counts;
   private final int port;
   private final ExecutorService workers =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("kubernetes-api-", 0).factory());
@@ -78,6 +79,7 @@ public final class Listener extends VerticleBase {
       Faults faults,
       OpenStreams streams,
       WriteRequests writes,
+      RequestCounts counts,
       int port) {
     this.cluster = cluster;
     this.credential = credential;
@@ -85,6 +87,7 @@ public final class Listener extends VerticleBase {
     this.faults = faults;
     this.streams = streams;
     this.writes = writes;
+    this.counts = counts;
     this.port = port;
     router = new Router(cluster);
     authenticator = new Authenticator(cluster.tokens(), cluster.authorizer());
@@ -187,6 +190,7 @@ public final class Listener extends VerticleBase {
     RequestInfo info = RequestInfo.of(request.path());
     AccessRequest what = info.access(request);
     writes.add(request.user(), what);
+    counts.add(request.user(), what);
     Fault fault = faults.strike(request.user().name(), what.verb(), what.qualified());
     if (fault == null) {
       return router.route(request);
