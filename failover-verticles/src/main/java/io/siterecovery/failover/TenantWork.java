@@ -338,6 +338,7 @@ public final class TenantWork {
     return switch (change) {
       case Change.Machines _,
           Change.Running _,
+          Change.Written _,
           Change.Namespace _,
           Change.Group _,
           Change.GroupSpec _,
@@ -372,7 +373,10 @@ public final class TenantWork {
     }
     List<GroupId> concerned = views.affected(changes);
     List<Change> besidesPower =
-        changes.stream().filter(change -> !(change instanceof Change.Running)).toList();
+        changes.stream()
+            .filter(
+                change -> !(change instanceof Change.Running || change instanceof Change.Written))
+            .toList();
     ChangeBatch batch =
         new ChangeBatch(
             everything,

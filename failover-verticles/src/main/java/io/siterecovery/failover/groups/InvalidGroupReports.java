@@ -67,6 +67,7 @@ public final class InvalidGroupReports implements Capability {
           Change.Operation _,
           Change.Resource _,
           Change.Running _,
+          Change.Written _,
           Change.Rewritten _,
           Change.Machines _,
           Change.Overtaken _,

@@ -114,6 +114,8 @@ public final class ProtectionGroups implements Capability {
     for (Change change : batch.changes()) {
       if (change instanceof Change.GroupStatus(var group)) {
         statuses.statusChanged(group);
+      } else if (change instanceof Change.Written written) {
+        views.with(written).forEach(statuses::enqueueWithAll);
       } else if (change instanceof Change.Resource plan && plan.is(ResourceKind.RECOVERY_PLAN)) {
         statuses.plansChanged();
       } else if (change instanceof Change.Resource(_, var group)) {

@@ -84,7 +84,9 @@ public final class ReplicaAffinities implements Capability {
   @Override
   public void enqueue(GroupId group) {
     if (!views.isInOperation(group)) {
-      views.sites().forEach(site -> groups.enqueue(new GroupAt(group, Optional.of(site))));
+      views.sites().stream()
+          .filter(views::known)
+          .forEach(site -> groups.enqueue(new GroupAt(group, Optional.of(site))));
     }
   }
 

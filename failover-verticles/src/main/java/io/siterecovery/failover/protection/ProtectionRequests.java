@@ -123,6 +123,7 @@ public final class ProtectionRequests implements Capability {
           Change.GroupSpec _ ->
           true;
       case Change.Rewritten _,
+          Change.Written _,
           Change.Group _,
           Change.GroupStatus _,
           Change.Operation _,

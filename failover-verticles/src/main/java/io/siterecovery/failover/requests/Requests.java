@@ -100,6 +100,7 @@ public final class Requests implements Capability {
       case Change.Resource(var key, _) -> enqueueAliased(key);
       case Change.Machines _,
           Change.Running _,
+          Change.Written _,
           Change.Rewritten _,
           Change.Overtaken _,
           Change.HeartbeatsReceived _ -> {}

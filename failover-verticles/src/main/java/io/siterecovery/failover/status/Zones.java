@@ -167,7 +167,7 @@ public final class Zones implements Capability {
   /** The state of VMs and disks reaches the findings through the statuses of their groups. */
   private static boolean mayChangeFindings(Change change) {
     return switch (change) {
-      case Change.HeartbeatsReceived _, Change.Running _ -> false;
+      case Change.HeartbeatsReceived _, Change.Running _, Change.Written _ -> false;
       case Change.Machines(_, var vms) -> !vms.isEmpty();
       default -> true;
     };

@@ -4,6 +4,7 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -101,6 +102,7 @@ final class GroupMembership {
       case Change.Group(var group) -> rewritten.add(group);
       case Change.Machines _,
           Change.Running _,
+          Change.Written _,
           Change.Rewritten _,
           Change.GroupStatus _,
           Change.Operation _,
@@ -117,6 +119,8 @@ final class GroupMembership {
       case Change.Namespace(var name) -> groupsIn(name).toList();
       case Change.Machines(var namespace, var vms) -> with(namespace, vms);
       case Change.Running(var namespace, var vms) -> with(namespace, vms);
+      case Change.Written(var namespace, var vms) ->
+          with(namespace, vms).stream().filter(this::isBeingVerified).toList();
       case Change.Group(var group) -> List.of(group);
       case Change.GroupSpec(var group, var vms) -> {
         Set<GroupId> concerned = new LinkedHashSet<>(List.of(group));
@@ -131,6 +135,14 @@ final class GroupMembership {
           Change.Resource _ ->
           List.of();
     };
+  }
+
+  /** Counters decide something only until a failover has transferred the group. */
+  private boolean isBeingVerified(GroupId group) {
+    return register
+        .ownership(group)
+        .filter(observed -> observed.ownership().owner() instanceof Owner.Moving)
+        .isPresent();
   }
 
   Collection<GroupId> with(String namespace, Set<String> vms) {

@@ -155,9 +155,16 @@ public final class GroupViews {
     return rosters.with(change.vm().namespace(), Set.of(change.vm().name()));
   }
 
+  /** Groups with a VM whose disks' counters have changed, but nothing else. */
+  public Collection<GroupId> with(Change.Written change) {
+    return rosters.with(change.namespace(), change.vms());
+  }
+
   /** The number of VMs in the smallest group whose VMs have changed; 0 for any other change. */
   public int groupSize(Change change) {
-    if (!(change instanceof Change.Machines || change instanceof Change.Running)) {
+    if (!(change instanceof Change.Machines
+        || change instanceof Change.Running
+        || change instanceof Change.Written)) {
       return 0;
     }
     return rosters.affected(change).stream().mapToInt(observer::size).min().orElse(0);

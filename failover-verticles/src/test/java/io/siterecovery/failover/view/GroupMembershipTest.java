@@ -9,9 +9,13 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.SampleTenant;
 import io.siterecovery.failover.core.definition.SyncResult;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,6 +56,38 @@ class GroupMembershipTest {
     assertThat(with("a")).isEmpty();
     write(WEB, "a");
     assertThat(with("a")).containsExactly(WEB);
+  }
+
+  @Test
+  void the_counters_of_a_busy_disk_affect_a_group_only_while_it_is_being_verified()
+      throws Exception {
+    ClusterId east = new ClusterId("east");
+    Change.Written written = new Change.Written("shop", Set.of("a"));
+    write(WEB, "a");
+
+    own(new Owner.At(east));
+    assertThat(views.affected(List.of(written))).isEmpty();
+    assertThat(views.with(written)).as("its status shows the counters").containsExactly(WEB);
+
+    own(new Owner.Moving(east, new ClusterId("west")));
+    assertThat(views.affected(List.of(written))).containsExactly(WEB);
+  }
+
+  private void own(Owner owner) {
+    Ownership ownership =
+        new Ownership(
+            owner, 1, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Set.of());
+    view.apply(
+        new FactKey(
+            FactKey.QUORUM,
+            ResourceKind.GROUP_OWNERSHIP.qualified(),
+            "dr-prod",
+            WEB.ownershipName()),
+        new CustomResourceFact(
+            new ObjectMeta("owned", String.valueOf(++version), 1, Instant.EPOCH, null, Map.of()),
+            List.of(),
+            ResourceJson.write(Ownerships.write(WEB, ownership)),
+            new ObjectMapper().createObjectNode()));
   }
 
   private List<GroupId> with(String... vms) {

@@ -23,6 +23,12 @@ public sealed interface Change {
   record Running(String namespace, Set<String> vms) implements Change {}
 
   /**
+   * These VMs have gone on writing, and only the {@linkplain
+   * io.siterecovery.events.internal.WriteCounters counters} of their disks have changed.
+   */
+  record Written(String namespace, Set<String> vms) implements Change {}
+
+  /**
    * Only the definition of a VM has changed, and no part of it on which a decision depends.
    *
    * @param digest as in {@link io.siterecovery.events.cluster.VirtualMachineDefinition}

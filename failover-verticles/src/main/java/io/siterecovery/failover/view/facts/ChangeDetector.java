@@ -192,6 +192,13 @@ final class ChangeDetector {
         : change;
   }
 
+  /** Reduces a change of VMs to the counters of their disks. */
+  static Change written(Change change) {
+    return change instanceof Change.Machines(var namespace, var vms)
+        ? new Change.Written(namespace, vms)
+        : change;
+  }
+
   private Change pvc(FactKey key) {
     Set<String> vms = disks.users(key.namespace(), key.name());
     if (disks.needing(key) instanceof Change.Machines(_, var readers) && !readers.isEmpty()) {

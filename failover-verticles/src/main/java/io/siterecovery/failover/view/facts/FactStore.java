@@ -4,7 +4,6 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.NodeFact;
-import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
@@ -16,10 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The latest fact about each object and each DRBD resource of a deployment, and the data that is
- * derived from them.
- */
+/** The latest fact about each object of a deployment, and the data that is derived from them. */
 final class FactStore {
 
   /**
@@ -29,9 +25,6 @@ final class FactStore {
   private static final int MAX_TOMBSTONES = 1_000;
 
   final Map<CollectionKey, Map<String, ClusterFact>> collections = new LinkedHashMap<>();
-
-  /** DRBD states by resource, then by cluster and node. */
-  final Map<String, Map<String, RoutedDrbdState>> drbd = new LinkedHashMap<>();
 
   /** Tombstones: the resourceVersion at which each object was deleted, oldest first. */
   final Map<FactKey, Long> tombstones = new LinkedHashMap<>();

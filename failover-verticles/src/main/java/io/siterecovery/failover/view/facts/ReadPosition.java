@@ -48,11 +48,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A heartbeat of any agent of the site arrives. The topic is ordered, so nothing that was
  *       appended before it is missing ({@link #onHeartbeats}).
  *   <li>The view reaches an <em>end offset</em>, the offset that the topic's next record will get.
- *       Nothing is then missing that was appended before Kafka was asked for it
- *       ({@link #advanceIfEndReached}). This is needed when all agents are silent. Kafka is asked
- *       directly, so its answer does not wait in the same queues. An answer is kept until it is
- *       reached, because a view that lags behind a growing topic would never reach the newest. Only
- *       a smaller one replaces it, which means that Kafka has lost the topic and restarted its
+ *       Nothing is then missing that was appended before Kafka was asked for it ({@link
+ *       #advanceIfEndReached}). This is needed when all agents are silent. Kafka is asked directly,
+ *       so its answer does not wait in the same queues. An answer is kept until it is reached,
+ *       because a view that lags behind a growing topic would never reach the newest. Only a
+ *       smaller one replaces it, which means that Kafka has lost the topic and restarted its
  *       offsets.
  *   <li>The end offset has stayed the same for more than 3 seconds, so whatever is unread has
  *       expired too ({@link #endsAt}). This is needed because only heartbeats tell this class their
@@ -63,8 +63,8 @@ import org.jspecify.annotations.Nullable;
  * report, so a view that has a heartbeat also has all reports before it.
  *
  * <p>{@link #nextExpiry()} is the first expiry that this evidence does not cover. Once the clock
- * has passed it, the view is <em>behind</em>: it does not know whether that agent is silent.
- * {@link ViewLag} reports this for both sites. Meanwhile a site keeps its last known status, and a
+ * has passed it, the view is <em>behind</em>: it does not know whether that agent is silent. {@link
+ * ViewLag} reports this for both sites. Meanwhile a site keeps its last known status, and a
  * failover that is verifying waits. By default it waits up to 5 minutes past its deadline, or an
  * hour in an emergency, and then decides without the expired reports (see {@code Lag} in core).
  * Silence never proves that a node is off.

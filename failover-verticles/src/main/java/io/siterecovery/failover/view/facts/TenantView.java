@@ -46,7 +46,7 @@ public final class TenantView {
   private final FactStore known = new FactStore();
   private final Map<String, ReachabilityFact> reachability = new HashMap<>();
   private final OvertakenRecords overtaken = new OvertakenRecords();
-  private final ConnectionOutages cuts = new ConnectionOutages();
+  private final DrbdReports reports = new DrbdReports();
   private final Heartbeats heartbeats = new Heartbeats();
   private final Map<CollectionKey, Set<String>> heldVms = new HashMap<>();
   private final Map<ClusterId, Set<String>> siteWarnings = new HashMap<>();
@@ -85,7 +85,7 @@ public final class TenantView {
 
   /**
    * Changes with each object and DRBD state, and when a cluster's reachability changes. Unlike
-   * {@link #version}, it does not change with heartbeats.
+   * {@link #version}, it does not change with heartbeats, or with the counters of a busy disk.
    */
   public long factsVersion() {
     return factsVersion;
@@ -274,28 +274,20 @@ public final class TenantView {
   /** Stores a node's report on a resource. Null: the node no longer has the resource. */
   public void applyDrbd(
       String cluster, String node, String resource, @Nullable RoutedDrbdState state) {
-    version++;
-    factsVersion++;
-    disksVersion++;
     hasRestoredDisks |= resource.startsWith(Restores.RESOURCE_PREFIX);
-    Map<String, RoutedDrbdState> nodes = known.drbd.computeIfAbsent(resource, _ -> new TreeMap<>());
-    String key = cluster + "/" + node;
-    RoutedDrbdState before = nodes.get(key);
-    if (state != null && before != null && isOlder(state, before)) {
-      return;
-    }
-    if (state == null) {
-      nodes.remove(key);
-      cuts.gone(cluster, node, resource);
-    } else {
-      nodes.put(key, state);
-      if (PeerNames.correct(nodes)) {
-        nodes.values().forEach(cuts::update);
-      } else {
-        cuts.update(state);
+    switch (reports.put(cluster, node, resource, state)) {
+      case NOTHING -> {}
+      case COUNTERS -> {
+        version++;
+        changed.accept(ChangeDetector.written(known.links.resource(resource)));
+      }
+      case STATE -> {
+        version++;
+        factsVersion++;
+        disksVersion++;
+        changed.accept(ChangeDetector.running(known.links.resource(resource)));
       }
     }
-    changed.accept(ChangeDetector.running(known.links.resource(resource)));
   }
 
   public void applyHeartbeats(RoutedBeats latest) {
@@ -459,22 +451,19 @@ public final class TenantView {
   }
 
   public Collection<RoutedDrbdState> drbd(String resource) {
-    return known.drbd.getOrDefault(resource, Map.of()).values();
+    return reports.on(resource);
   }
 
   /** The last reports of a cluster's nodes on each of their resources. */
   public List<RoutedDrbdState> drbdOf(String cluster) {
-    return known.drbd.values().stream()
-        .flatMap(nodes -> nodes.values().stream())
-        .filter(report -> report.cluster().equals(cluster))
-        .toList();
+    return reports.from(cluster);
   }
 
   /**
    * Since when a connection in a node's last report is interrupted; empty while it is connected.
    */
   public Optional<Instant> cutSince(RoutedDrbdState report, Peer peer) {
-    return cuts.since(report, peer);
+    return reports.cutSince(report, peer);
   }
 
   /** Nodes of a cluster that have ever reported a resource. */
@@ -508,15 +497,5 @@ public final class TenantView {
 
   private static boolean isOlder(@Nullable ClusterFact fact, @Nullable ClusterFact known) {
     return fact != null && known != null && Facts.version(fact) < Facts.version(known);
-  }
-
-  /**
-   * Whether the state is older than the known one, because an instance that was paused forwarded it
-   * late. Offsets of a topic that was created again begin at 0.
-   */
-  private static boolean isOlder(RoutedDrbdState state, RoutedDrbdState known) {
-    return state.siteId().equals(known.siteId())
-        && state.offset() < known.offset()
-        && state.appendedAt().isBefore(known.appendedAt());
   }
 }

@@ -17,9 +17,13 @@ import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
+import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
@@ -98,6 +102,36 @@ class TenantViewTest {
     assertThat(observed().halted()).isFalse();
     view.notFound(VM, vm("10", true));
     assertThat(view.list("cluster1", ResourceKind.VIRTUAL_MACHINE, "production")).isEmpty();
+  }
+
+  @Test
+  void a_growing_count_is_stored_but_is_no_change_of_the_disk_state() {
+    view.apply(VM, using("vm-disk"));
+    view.apply(
+        new FactKey("cluster1", "PersistentVolume", "", "pv"),
+        new PersistentVolumeFact(
+            meta("1"), "driver", "pv", "production", "vm-disk", "Bound", null));
+    view.applyDrbd("cluster1", "n1", "pv", missing(0));
+    changes.clear();
+
+    view.applyDrbd("cluster1", "n1", "pv", missing(4096));
+    long version = view.version();
+    view.applyDrbd("cluster1", "n1", "pv", missing(8192));
+
+    assertThat(changes)
+        .containsExactly(
+            new Change.Running("production", Set.of("vm")),
+            new Change.Written("production", Set.of("vm")));
+    assertThat(view.drbd("pv")).containsExactly(missing(8192));
+    assertThat(view.version()).as("cached observations are outdated").isGreaterThan(version);
+  }
+
+  /** The report of a Primary whose peer is disconnected, and has missed so many bytes. */
+  private static RoutedDrbdState missing(long bytes) {
+    SampleReplica primary = new SampleReplica(new ClusterId("cluster1"), "n1", "n2");
+    primary.role = Role.PRIMARY;
+    primary.to("n2").down(ConnectionState.CONNECTING).outOfSync = bytes;
+    return new RoutedDrbdState("cluster1", "site", bytes, Instant.EPOCH, primary.report().state());
   }
 
   @Test

@@ -1,0 +1,83 @@
+package io.siterecovery.failover.view.facts;
+
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.events.internal.WriteCounters;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The last report of each node on each DRBD resource of a deployment. */
+final class DrbdReports {
+
+  /** What a report has changed. */
+  enum Update {
+    NOTHING,
+    COUNTERS,
+    STATE
+  }
+
+  /** By resource, then by cluster and node. */
+  private final Map<String, Map<String, RoutedDrbdState>> reports = new LinkedHashMap<>();
+
+  private final ConnectionOutages cuts = new ConnectionOutages();
+
+  /**
+   * @param report null: the node no longer has the resource
+   */
+  Update put(String cluster, String node, String resource, @Nullable RoutedDrbdState report) {
+    Map<String, RoutedDrbdState> nodes = reports.computeIfAbsent(resource, _ -> new TreeMap<>());
+    String key = cluster + "/" + node;
+    if (report == null) {
+      nodes.remove(key);
+      cuts.gone(cluster, node, resource);
+      return Update.STATE;
+    }
+    RoutedDrbdState before = nodes.get(key);
+    if (before != null && isOlder(report, before)) {
+      return Update.NOTHING;
+    }
+    nodes.put(key, report);
+    if (before != null
+        && report.siteId().equals(before.siteId())
+        && WriteCounters.areAllThatChanged(before.state(), report.state())) {
+      return Update.COUNTERS;
+    }
+    if (PeerNames.correct(nodes)) {
+      nodes.values().forEach(cuts::update);
+    } else {
+      cuts.update(report);
+    }
+    return Update.STATE;
+  }
+
+  Collection<RoutedDrbdState> on(String resource) {
+    return reports.getOrDefault(resource, Map.of()).values();
+  }
+
+  List<RoutedDrbdState> from(String cluster) {
+    return reports.values().stream()
+        .flatMap(nodes -> nodes.values().stream())
+        .filter(report -> report.cluster().equals(cluster))
+        .toList();
+  }
+
+  Optional<Instant> cutSince(RoutedDrbdState report, Peer peer) {
+    return cuts.since(report, peer);
+  }
+
+  /**
+   * Whether the state is older than the known one, because an instance that was paused forwarded it
+   * late. Offsets of a topic that was created again begin at 0.
+   */
+  private static boolean isOlder(RoutedDrbdState state, RoutedDrbdState known) {
+    return state.siteId().equals(known.siteId())
+        && state.offset() < known.offset()
+        && state.appendedAt().isBefore(known.appendedAt());
+  }
+}
