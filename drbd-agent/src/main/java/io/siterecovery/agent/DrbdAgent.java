@@ -1,5 +1,6 @@
 package io.siterecovery.agent;
 
+import io.siterecovery.agent.core.CounterThrottle;
 import io.siterecovery.agent.core.HeartbeatSchedule;
 import io.siterecovery.agent.core.NodeView;
 import io.siterecovery.agent.core.RestartDelay;
@@ -8,6 +9,7 @@ import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.AgentBeat;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +45,7 @@ public final class DrbdAgent implements AutoCloseable {
   private final UnparsedLines unparsed = new UnparsedLines();
   private final StreamSupervisor supervisor;
   private final StatisticsPoller poller;
+  private final CounterThrottle throttle = new CounterThrottle();
   private final StatePublisher publisher;
   private final HeartbeatSchedule heartbeats;
   private final RemovedNodeCleaner goneNodes;
@@ -206,6 +209,7 @@ public final class DrbdAgent implements AutoCloseable {
     public void restarted(String incarnation) {
       dumpPublished = false;
       poller.restarted();
+      throttle.clear();
       publisher.restart(incarnation);
       actions.ifPresent(target -> target.restarted(incarnation));
       guardSoon();
@@ -224,7 +228,7 @@ public final class DrbdAgent implements AutoCloseable {
     }
     NodeView.Changes changes = view.takeChanges();
     if (dumpPublished) {
-      changes.states().forEach(this::put);
+      throttle.due(changes.states(), Instant.now()).forEach(this::put);
     } else if (!awaitsHistory) {
       view.states().forEach(state -> put(state.resource(), Optional.of(state)));
       dumpPublished = true;

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends states and heartbeats to Kafka, and retries unacknowledged records. A heartbeat asserts
- * that all observed changes are in Kafka, so none is sent while a change is outstanding. One is
- * sent as soon as the last change is acknowledged, because consumers count a change only after a
- * later heartbeat. Confined to the loop.
+ * that all changes which were passed to this class are in Kafka, so none is sent while one is
+ * outstanding. One is sent as soon as the last change is acknowledged, because consumers count a
+ * change only after a later heartbeat. Confined to the loop.
  */
 final class StatePublisher {
 

@@ -1,7 +1,7 @@
 package io.siterecovery.agent.core;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
-import io.siterecovery.events.drbd.Role;
+import io.siterecovery.events.internal.WriteCounters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ public final class RecentDemotions {
    * @param state empty: the resource is gone
    */
   public void changed(String resource, Optional<DrbdResourceState> state, Instant now) {
-    if (state.filter(RecentDemotions::hasPrimary).isPresent()) {
+    if (state.filter(WriteCounters::hasPrimary).isPresent()) {
       withPrimary.add(resource);
     } else if (withPrimary.remove(resource)) {
       until = now.plus(RECENT);
@@ -33,10 +33,5 @@ public final class RecentDemotions {
 
   public boolean any(Instant now) {
     return now.isBefore(until);
-  }
-
-  private static boolean hasPrimary(DrbdResourceState state) {
-    return state.role().is(Role.PRIMARY)
-        || state.peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
   }
 }
