@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks that the tables in docs/concepts/safety.md list all code that deletes, and nothing else. */
+/**
+ * Checks that the tables in docs/concepts/safety.md list all code that deletes, and nothing else.
+ */
 @AnalyzeClasses(packages = "io.siterecovery", importOptions = WithoutTests.class)
 class DeletionsTest {
 

@@ -1,17 +1,17 @@
 package io.siterecovery.tests.architecture;
 
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.tests.architecture.MarkdownLinks.Link;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

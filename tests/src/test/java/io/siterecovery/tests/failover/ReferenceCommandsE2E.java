@@ -154,7 +154,9 @@ class ReferenceCommandsE2E {
   private void check(Step step, boolean listed) throws IOException {
     String command = step.command();
     if (listed) {
-      assertThat(works(step, run(step))).as("docs/reference/differences.md lists %s", command).isFalse();
+      assertThat(works(step, run(step)))
+          .as("docs/reference/differences.md lists %s", command)
+          .isFalse();
     } else if (READS.matcher(command).find()) {
       // A status follows a change a moment later, so a command that only reads is repeated.
       patiently().untilAsserted(() -> assertWorks(step));

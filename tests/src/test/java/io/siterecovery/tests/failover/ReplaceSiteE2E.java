@@ -111,8 +111,7 @@ class ReplaceSiteE2E {
     assertThat(lose(node)).singleElement().asString().contains("still connected");
 
     Kubectl.Answer rebuilt =
-        pgctl.confirm(
-            documented(PAGE, "pgctl deployment rebuild-replicas").replace("pgctl ", ""));
+        pgctl.confirm(documented(PAGE, "pgctl deployment rebuild-replicas").replace("pgctl ", ""));
     assertThat(rebuilt.code()).as(rebuilt.text()).isZero();
     assertThat(rebuilt.text()).contains("Removed the lost node", "Created a replica");
     status = awaitStatus("pgctl failback");

@@ -69,7 +69,8 @@ final class BareClusters implements AutoCloseable {
 
   /** Runs the printed command, with local base images in place of those from the internet. */
   void pushImages() throws Exception {
-    String printed = PrintedCommands.of("docs/install/install.md").startingWith("bin/images ").getFirst();
+    String printed =
+        PrintedCommands.of("docs/install/install.md").startingWith("bin/images ").getFirst();
     podman.type(
         withRegistry(printed)
             + " --insecure --java-base jre --debian-base jre --drbd-utils drbd-utils");

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The settings of docs/guides/gitops.md, at a site whose group runs at the other one: Git still wants the
- * VM running, and has something else to change.
+ * The settings of docs/guides/gitops.md, at a site whose group runs at the other one: Git still
+ * wants the VM running, and has something else to change.
  */
 @Tag("shard-2")
 class GitToolsIT {

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/install/linstor.md, and then the preflight on what they installed. With {@code
- * -Dpiraeus.crds=FILE}, real API servers validate the manifests against those CRDs.
+ * Runs the commands of docs/install/linstor.md, and then the preflight on what they installed. With
+ * {@code -Dpiraeus.crds=FILE}, real API servers validate the manifests against those CRDs.
  */
 @Stepwise
 @Tag("shard-5")

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Creates kubeconfigs in each way that docs/install/onboarding.md shows, starting from a kubeconfig that is
- * refused.
+ * Creates kubeconfigs in each way that docs/install/onboarding.md shows, starting from a kubeconfig
+ * that is refused.
  */
 @Tag("shard-3")
 class MadeKubeconfigIT {

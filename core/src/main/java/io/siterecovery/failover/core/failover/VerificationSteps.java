@@ -105,11 +105,11 @@ import java.util.Set;
  * <h2>Holds</h2>
  *
  * <p>A <em>hold</em> parks a verified failover in {@code Proving}, so that a recovery plan can
- * verify all its groups before it transfers any. {@code observed.hold()} is the request
- * ({@code spec.hold}). {@code s.held()} says that the failover is parked: {@link #hold} parks it,
- * and {@link #keepHeld} checks it again. {@code accepted.wasHeld()} says that this verification
- * stays valid if the source is lost, even after the hold is released. {@code evidence.holds()} and
- * {@code Fence.HOLDS} are unrelated to holds: they mean "is complete" and "is enforced".
+ * verify all its groups before it transfers any. {@code observed.hold()} is the request ({@code
+ * spec.hold}). {@code s.held()} says that the failover is parked: {@link #hold} parks it, and
+ * {@link #keepHeld} checks it again. {@code accepted.wasHeld()} says that this verification stays
+ * valid if the source is lost, even after the hold is released. {@code evidence.holds()} and {@code
+ * Fence.HOLDS} are unrelated to holds: they mean "is complete" and "is enforced".
  *
  * <p>{@code wasHeld} needs a planned failover whose source enforces the fence in its API server, so
  * that the VMs stay off even if that site is cut off or restarts. Any sign that something has run

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The DRBD Operators of both sites, as docs/reference/drbd-operator-contract.md describes them. They do what
- * a spec says even if that loses data, so that the control plane's mistakes show.
+ * The DRBD Operators of both sites, as docs/reference/drbd-operator-contract.md describes them.
+ * They do what a spec says even if that loses data, so that the control plane's mistakes show.
  */
 public final class DrbdOperators {
 
