@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
@@ -146,7 +147,7 @@ final class LinstorSnapshots {
                 !fails,
                 drbd.resources().sizesKib(resource),
                 Instant.now(),
-                properties.get(resource)));
+                Objects.requireNonNull(properties.get(resource))));
       }
     }
     (fails ? resources.subList(0, 1) : resources).forEach(resource -> suspend(resource, false));
