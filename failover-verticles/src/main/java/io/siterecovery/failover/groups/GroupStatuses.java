@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.runtime.ChangeWindow;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
@@ -149,8 +150,8 @@ final class GroupStatuses {
     Instant now = runtime.now();
     startedAt = startedAt.or(() -> Optional.of(now));
     DueStatus before = dueStatuses.get(group);
-    DueStatus latest =
-        dueStatuses.merge(group, new DueStatus(now, now.plus(within)), DueStatus::and);
+    Instant due = now.plus(within).plus(ChangeWindow.ofStatus(views.size(group)));
+    DueStatus latest = dueStatuses.merge(group, new DueStatus(now, due), DueStatus::and);
     if (!latest.equals(before)) {
       reports.enqueue(group);
     }

@@ -15,10 +15,20 @@ public final class ChangeWindow {
   private static final int MAX_VMS_WITHOUT_WINDOW = 25;
   private static final Duration PER_VM = Duration.ofNanos(500_000);
   private static final Duration MAX_WINDOW = Duration.ofMillis(500);
+  private static final int DECISIONS_PER_STATUS = 20;
 
   public static Duration of(int vms) {
     Duration window = PER_VM.multipliedBy(Math.max(0, vms - MAX_VMS_WITHOUT_WINDOW));
     return window.compareTo(MAX_WINDOW) < 0 ? window : MAX_WINDOW;
+  }
+
+  /**
+   * The additional delay of a group's status. A status costs many times more than a decision, and
+   * all groups of a deployment share one thread. Without this delay, a large group whose VMs change
+   * one after another would make every step of another group's failover wait for a status.
+   */
+  public static Duration ofStatus(int vms) {
+    return of(vms).multipliedBy(DECISIONS_PER_STATUS);
   }
 
   private ChangeWindow() {}

@@ -170,6 +170,11 @@ public final class GroupViews {
     return rosters.affected(change).stream().mapToInt(observer::size).min().orElse(0);
   }
 
+  /** The number of VMs in a group. */
+  public int size(GroupId group) {
+    return observer.size(group);
+  }
+
   /** What a VM needs of a site. */
   public Demand demand(ClusterId site, SiteObjectName vm, VirtualMachineDefinition definition) {
     return members.demand(site, vm, definition);

@@ -39,8 +39,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks when statuses are composed, because that is the most expensive work for a group. */
 class GroupStatusesTest {
@@ -94,6 +98,21 @@ class GroupStatusesTest {
     assertThat(patched)
         .extracting(at -> Duration.between(START, at).toSeconds())
         .containsExactly(1L, 11L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25, 100", "250, 2350"})
+  void a_large_group_collects_its_changes_for_longer(int vms, int millis) throws Exception {
+    listed("east", true);
+    listed("west", true);
+    group("{}", IntStream.range(0, vms).mapToObj(vm -> "vm-" + vm));
+
+    for (int i = 0; i < 30; i++) {
+      statuses.enqueue(GROUP);
+      time.pass(Duration.ofMillis(100));
+    }
+
+    assertThat(composed).first().isEqualTo(START.plusMillis(millis));
   }
 
   @Test
@@ -158,12 +177,17 @@ class GroupStatusesTest {
   }
 
   private void group(String status) throws Exception {
+    group(status, Stream.of("vm"));
+  }
+
+  private void group(String status, Stream<String> vms) throws Exception {
     view.apply(
         new FactKey("east", ResourceKind.PROTECTION_GROUP.qualified(), "shop", "web"),
         new CustomResourceFact(
             new ObjectMeta("uid", String.valueOf(++version), 1, START, null, Map.of()),
             List.of(),
-            new ObjectMapper().readTree("{\"virtualMachines\": [{\"name\": \"vm\"}]}"),
+            new ObjectMapper()
+                .valueToTree(Map.of("virtualMachines", vms.map(vm -> Map.of("name", vm)).toList())),
             new ObjectMapper().readTree(status)));
   }
 

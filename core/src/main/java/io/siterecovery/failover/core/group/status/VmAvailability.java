@@ -33,9 +33,13 @@ final class VmAvailability {
   private final Indexed<GroupVolume> volumes;
   private final DownNodes nodes;
 
+  /** Computed once, because it reads every member. */
+  private final boolean isFrozen;
+
   VmAvailability(GroupObservation observed, DownNodes nodes) {
     this.observed = observed;
     this.nodes = nodes;
+    this.isFrozen = observed.frozenBy().isPresent();
     this.volumes = Indexed.by(GroupVolume::vm, observed.replication().volumes());
   }
 
@@ -43,8 +47,7 @@ final class VmAvailability {
    * @param home the active site, or the source of a failover
    */
   Availability of(Site home, String vm) {
-    Member member =
-        home.member(vm).filter(_ -> home.known() && observed.frozenBy().isEmpty()).orElse(null);
+    Member member = home.member(vm).filter(_ -> home.known() && !isFrozen).orElse(null);
     if (member == null) {
       return Availability.UNKNOWN;
     }
