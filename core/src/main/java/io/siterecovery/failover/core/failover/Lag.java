@@ -49,7 +49,8 @@ import java.util.function.Function;
  *       ({@code holds}). A user can still cancel. The other steps go on, because they conclude
  *       nothing from an agent's silence that could allow a transfer.
  *   <li>A deadline is extended by the time that was lost ({@code extend}). The extension is not
- *       stored by itself, because that would add a write for each failover when writes are slowest.
+ *       stored separately, because that would add a write for each failover when writes are
+ *       slowest.
  *   <li>A step that is overdue first reads the facts that were published before its deadline
  *       ({@link #missedDeadline}), since one of them may complete it.
  * </ul>

@@ -61,7 +61,7 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>A replica without a current report gets a problem. Its last report is still used to tell
  *       how old its data is.
- *   <li>{@link ReplicaProblems} checks each reporting replica by itself. Those that pass are usable
+ *   <li>{@link ReplicaProblems} checks each reporting replica in turn. Those that pass are usable
  *       so far.
  *   <li>A usable replica that {@link DataAge} shows to be older than another is set aside. If DRBD
  *       would still let a VM start from it, it has to be taken down first ({@link

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * predictions come from {@link Preflight}, which also evaluates real requests.
  *
  * <p>One dry run gives both, so that clients need no second one with {@code force}. That would
- * double the wait, and record a confirmation that nobody gave.
+ * double the wait, and record a confirmation that no user gave.
  */
 public final class DryRunForecast {
 
