@@ -13,9 +13,11 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.AuthenticationException;
 
 /** Serves {@code /healthz}, {@code /readyz} and {@code /metrics}. */
@@ -45,22 +47,26 @@ final class HttpEndpoints {
   Future<HttpServer> listen(String host, int port) {
     Router router = Router.router(vertx);
     router.get("/healthz").handler(request -> respond(request, 200, Map.of("alive", true)));
-    router.get("/readyz").handler(request -> ready(request, tenants.notReady()));
+    router.get("/readyz").handler(request -> ready(request, tenants::notReady));
     // For the readiness probe: one unhealthy deployment must not block a rolling update.
-    router.get("/readyz/instance").handler(request -> ready(request, tenants.instanceNotReady()));
+    router.get("/readyz/instance").handler(request -> ready(request, tenants::instanceNotReady));
     router.get("/metrics").handler(this::metrics);
     router.errorHandler(
         400, request -> respond(request, 400, Map.of("error", "the URL is malformed")));
     return vertx.createHttpServer().requestHandler(router).listen(port, host);
   }
 
-  private void ready(RoutingContext request, Map<String, String> tenantsMissing) {
+  private void ready(RoutingContext request, Supplier<Map<String, String>> tenantsMissing) {
     kafka
         .reachable()
         .timeout(KAFKA_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .onComplete(
             answered -> {
-              Map<String, Object> missing = new TreeMap<>(tenantsMissing);
+              // Deployments can be assigned at any moment. Read in this order, each one that the
+              // answer lists is either running or missing.
+              Map<String, Object> share = share();
+              List<String> names = tenants.names();
+              Map<String, Object> missing = new TreeMap<>(tenantsMissing.get());
               membership.notReady().ifPresent(why -> missing.put("(share)", why));
               if (answered.failed()) {
                 missing.put("(kafka)", reason(answered.cause()));
@@ -72,9 +78,9 @@ final class HttpEndpoints {
                       "ready",
                       missing.isEmpty(),
                       "tenants",
-                      tenants.names(),
+                      names,
                       "share",
-                      share(),
+                      share,
                       "missing",
                       missing));
             });

@@ -122,6 +122,31 @@ class InstancesIT {
   }
 
   @Test
+  void a_deployment_that_arrives_during_a_readiness_check_is_missing_until_it_runs()
+      throws Exception {
+    world.deployment("prod", "production");
+    isolation("prod", "dedicated");
+    kubeconfig("prod", "no kubeconfig");
+    Instance pool = instance("pool");
+    soon().until(() -> isReady(pool) && held(pool) == PARTITIONS);
+    // The check now waits for the broker until its timeout.
+    world.kafka().stop();
+    URI readyz = URI.create("http://127.0.0.1:" + pool.port() + "/readyz");
+
+    var pending =
+        HTTP.sendAsync(
+            HttpRequest.newBuilder(readyz).build(), HttpResponse.BodyHandlers.ofString());
+    answer(pool, "/healthz");
+    isolation("prod", null);
+
+    JsonObject answer = new JsonObject(pending.get().body());
+    assertThat(answer.getJsonArray("tenants").stream())
+        .isSubsetOf(answer.getJsonObject("missing").fieldNames());
+    soon().until(() -> missing(pool, "prod").contains("start failed"));
+    world.kafka().resume();
+  }
+
+  @Test
   void a_deployment_with_instances_of_its_own_is_left_alone_by_the_others() throws Exception {
     world.deployment("prod", "production");
     world.deployment("staging", "staging");
