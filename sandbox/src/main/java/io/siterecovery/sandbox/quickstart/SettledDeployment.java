@@ -38,6 +38,8 @@ public final class SettledDeployment {
   private static final String UID_END = "\u0002";
   private static final Map<Role, String> KUBE_SYSTEM =
       Map.of(Role.PRIMARY, "\u0003", Role.DR, "\u0004", Role.QUORUM, "\u0005");
+  private static final Map<Role, String> SITE_ID =
+      Map.of(Role.PRIMARY, "\u000e", Role.DR, "\u000f", Role.QUORUM, "\u0010");
   private static final Map<Role, String> KUBECONFIG =
       Map.of(Role.PRIMARY, "\u0006", Role.DR, "\u0007");
 
@@ -63,6 +65,8 @@ public final class SettledDeployment {
           template.replace(NAME, name).replace(UID_END, String.format(Locale.ROOT, "%08x", number));
       for (var site : kubeSystem.entrySet()) {
         text = text.replace(KUBE_SYSTEM.getOrDefault(site.getKey(), ""), site.getValue());
+        String siteId = site.getValue().substring(0, SITE_ID_LENGTH);
+        text = text.replace(SITE_ID.getOrDefault(site.getKey(), ""), siteId);
       }
       for (var site : kubeconfigs.entrySet()) {
         text = text.replace(KUBECONFIG.getOrDefault(site.getKey(), ""), site.getValue());
@@ -96,6 +100,7 @@ public final class SettledDeployment {
     for (Role role : Role.values()) {
       String uid = world.apiServer(role.cluster()).kubeSystemUid();
       marks.put(uid, KUBE_SYSTEM.getOrDefault(role, ""));
+      marks.put(uid.substring(0, SITE_ID_LENGTH), SITE_ID.getOrDefault(role, ""));
     }
     for (Role role : Role.values()) {
       marks.putAll(uids(world.apiServer(role.cluster()), deployment));
