@@ -43,7 +43,7 @@ public final class Fallbacks {
 
   public Fallbacks(Ports ports) {
     this.ports = ports;
-    this.events = KubernetesEvents.secondary(ports);
+    this.events = new KubernetesEvents(ports);
   }
 
   /**

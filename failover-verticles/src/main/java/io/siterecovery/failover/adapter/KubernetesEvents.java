@@ -17,20 +17,9 @@ public final class KubernetesEvents {
   public record InvolvedObject(ResourceKind kind, String namespace, String name, String uid) {}
 
   private final Ports ports;
-  private long written;
 
   public KubernetesEvents(Ports ports) {
     this.ports = ports;
-  }
-
-  /**
-   * Creates a second writer for the same objects. Its sequence numbers are offset, so that Events
-   * created in the same millisecond get different names.
-   */
-  static KubernetesEvents secondary(Ports tenant) {
-    KubernetesEvents events = new KubernetesEvents(tenant);
-    events.written = 0x8000;
-    return events;
   }
 
   public void write(
@@ -42,7 +31,7 @@ public final class KubernetesEvents {
       Instant at) {
     new KubernetesEvent(
             about.kind(), about.namespace(), about.name(), about.uid(), reason, message, warning)
-        .write(cluster, at, ports.instanceId(), written++)
+        .write(cluster, at, ports.instanceId(), ports.eventCount().getAndIncrement())
         .onFailure(
             e ->
                 LOG.atWarn()

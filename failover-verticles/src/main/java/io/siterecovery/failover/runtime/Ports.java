@@ -8,11 +8,14 @@ import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.TenantContext;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The connections of one deployment's work: three clusters, the broker and a clock.
  *
  * @param instanceId of this run of the control plane; the id of a later run sorts after it
+ * @param eventCount numbers the Kubernetes Events, so that two about the same object in the same
+ *     millisecond get different names
  */
 public record Ports(
     Tenant tenant,
@@ -24,7 +27,8 @@ public record Ports(
     Clock clock,
     ServiceClient.Factory services,
     Counters counters,
-    Optional<Resolver> resolver) {
+    Optional<Resolver> resolver,
+    AtomicLong eventCount) {
 
   /** Ports without services and metrics. */
   public Ports(
@@ -45,7 +49,8 @@ public record Ports(
         clock,
         ServiceClient.Factory.NONE,
         Counters.NONE,
-        Optional.empty());
+        Optional.empty(),
+        new AtomicLong());
   }
 
   public static Ports of(TenantContext context, Counters counters) {
@@ -64,7 +69,8 @@ public record Ports(
             .granted()
             .network()
             .resolver()
-            .map(address -> new DnsServer(context.vertx(), address)));
+            .map(address -> new DnsServer(context.vertx(), address)),
+        new AtomicLong());
   }
 
   /**

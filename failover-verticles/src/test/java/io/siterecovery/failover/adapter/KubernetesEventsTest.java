@@ -4,7 +4,12 @@ import static io.siterecovery.failover.core.Fixtures.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.failover.ManualTime;
+import io.siterecovery.failover.SampleServices;
+import io.siterecovery.failover.SampleTenant;
+import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.KubernetesEvent;
 import java.time.Instant;
 import java.util.List;
@@ -38,6 +43,29 @@ class KubernetesEventsTest {
   void a_long_name_leaves_room_for_the_time() {
     String longest = "x".repeat(253);
     assertThat(about(longest, "").object(NOW, "us", 1).getMetadata().getName()).hasSize(253);
+  }
+
+  @Test
+  void events_of_different_writers_about_one_object_at_one_time_are_all_kept() {
+    InMemoryCluster cluster = new InMemoryCluster("east");
+    Ports ports =
+        new Ports(
+            SampleTenant.between("east", "west"),
+            "us",
+            cluster,
+            cluster,
+            cluster,
+            SampleServices.answering(EventWriter.class, (_, _) -> null),
+            new ManualTime(NOW));
+    var zone =
+        new KubernetesEvents.InvolvedObject(ResourceKind.PROTECTION_ZONE, "dr-prod", "prod", "uid");
+
+    new KubernetesEvents(ports).write(cluster, zone, "AgentsDown", "east", true, NOW);
+    new KubernetesEvents(ports).write(cluster, zone, "AgentsDown", "west", true, NOW);
+
+    assertThat(cluster.list(ResourceKind.EVENT, "dr-prod", (String) null).result())
+        .map(event -> InMemoryCluster.text(event, "/message"))
+        .containsExactly("east", "west");
   }
 
   private static GenericKubernetesResource event(String message, Instant at, long count) {
