@@ -116,6 +116,12 @@ final class ClusterClient extends KubernetesCluster {
     return name;
   }
 
+  /** Log lines name a client by its cluster. */
+  @Override
+  public String toString() {
+    return name;
+  }
+
   @Override
   public Optional<String> siteId() {
     return identification.siteId();
