@@ -11,6 +11,7 @@ import io.siterecovery.events.drbd.DrbdResourceState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -123,6 +124,7 @@ public final class DrbdAgent implements AutoCloseable {
     supervisor.start();
     loop.execute(heartbeats::send);
     poller.start();
+    loop.every(config.statisticsInterval(), this::publishDeferred);
     readHistory();
     goneNodes.start();
     requests.ifPresent(ActionTopic::start);
@@ -245,6 +247,12 @@ public final class DrbdAgent implements AutoCloseable {
     if (view.takeNeedsRecheck()) {
       poller.scheduleRecheck();
     }
+  }
+
+  /** DRBD prints nothing once a guest has stopped writing, but its last count may be deferred. */
+  private void publishDeferred() {
+    throttle.due(Map.of(), Instant.now()).forEach(this::put);
+    publisher.send();
   }
 
   private void put(String resource, Optional<DrbdResourceState> state) {

@@ -247,6 +247,33 @@ class DrbdAgentIT {
   }
 
   @Test
+  void a_growing_count_is_reported_less_often_and_its_last_value_arrives() throws IOException {
+    dump(DUMP);
+    agent.start();
+    awaitCompleteHeartbeat();
+    String link = "change peer-device name:r0 peer-node-id:1 conn-name:n2 volume:0 ";
+    emit(
+        "change connection name:r0 peer-node-id:1 conn-name:n2 connection:Connecting role:Unknown",
+        link + "replication:Off peer-disk:DUnknown");
+    int changes = 30;
+
+    for (int kib = 1; kib <= changes; kib++) {
+      emit(link + "out-of-sync:" + kib);
+      long heartbeat = topic.last("n1").orElseThrow().offset();
+      await().atMost(TIMEOUT).until(() -> topic.last("n1").orElseThrow().offset() > heartbeat);
+    }
+
+    await()
+        .atMost(TIMEOUT.plusSeconds(10))
+        .until(
+            () -> awaitState("r0").peers().getFirst().volumes().getFirst().outOfSyncBytes(),
+            bytes -> bytes == changes * 1024L);
+    assertThat(topic.all())
+        .filteredOn(record -> record.key().equals("n1/r0"))
+        .hasSizeLessThan(changes * 2 / 3);
+  }
+
+  @Test
   void a_restarted_agent_never_reports_disks_as_equal_that_still_need_a_verify()
       throws IOException {
     dump(DUMP);

@@ -4,7 +4,9 @@ import static io.siterecovery.tests.failover.SiteDrill.NAMESPACE;
 import static io.siterecovery.tests.failover.SiteDrill.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +24,7 @@ class ResyncLossE2E {
       drill.drbd.resyncRate(1);
       in.world.powerOff("cluster2");
       awaitStatus(in.primary, "{.status.dataAtRisk.bytes}", "[1-9]\\d+");
+      awaitGrowthOfDataAtRisk(in.primary);
       in.world.powerOn("cluster2");
       awaitStatus(in.dr, "{.status.virtualMachines[0].volumes[0].localDisk}", "Inconsistent");
       in.world.powerOff("cluster1");
@@ -36,6 +39,16 @@ class ResyncLossE2E {
       assertThat(forced.code()).isNotZero();
       assertThat(SiteDrill.running(in.dr)).isEmpty();
     }
+  }
+
+  /** The first increases can arrive with other changes of the site's loss. The last one cannot. */
+  private static void awaitGrowthOfDataAtRisk(Kubectl site) {
+    Set<String> reported = new HashSet<>();
+    eventually(
+        () -> {
+          reported.add(site.field("pg", VM, NAMESPACE, "{.status.dataAtRisk.bytes}"));
+          assertThat(reported).hasSizeGreaterThan(3);
+        });
   }
 
   private static void awaitStatus(Kubectl site, String path, String pattern) {
