@@ -42,6 +42,20 @@
             <include>**/All*E2E.java</include>
           </includes>
         </configuration>
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration><excludedGroups>exclusive</excludedGroups></configuration>
+          </execution>
+          <execution>
+            <id>exclusive</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration>
+              <forkCount>1</forkCount>
+              <groups>exclusive &amp; (${integration.tests})</groups>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -22,11 +22,13 @@ class TiersTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"(.*)\"\\)");
-  private static final Pattern CLASS_TAG = Pattern.compile("(?m)^@(Tag|Suite)\\b");
+  private static final Pattern CLASS_TAG =
+      Pattern.compile("(?m)^@(Tag\\((?!\"exclusive\")|Suite\\b)");
   private static final List<String> SHARDS =
       List.of("shard-1", "shard-2", "shard-3", "shard-4", "shard-5");
   private static final List<String> TAGS =
-      Stream.concat(Stream.of("essential", "critical", "campaign"), SHARDS.stream()).toList();
+      Stream.concat(Stream.of("essential", "critical", "campaign", "exclusive"), SHARDS.stream())
+          .toList();
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -47,7 +49,7 @@ class TiersTest {
             .filter(method -> method.getName().matches("(" + methodPrefixes + ").*"))
             .toList();
 
-    assertThat(tags(type)).as(risk).containsExactly("critical");
+    assertThat(tags(type)).as(risk).contains("critical").isSubsetOf("critical", "exclusive");
     for (String shard : SHARDS) {
       assertThat(methods)
           .as("%s in %s", risk, shard)

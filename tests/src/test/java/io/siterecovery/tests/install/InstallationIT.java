@@ -29,8 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Types the commands of the pages on installing, upgrading and uninstalling, with pods from the
  * pushed images.
+ *
+ * <p>These are three Kubernetes control planes and ten JVMs with the timeouts that we ship. Beside
+ * the end-to-end tests on two slow cores, the broker misses its own heartbeats and the deployment
+ * never becomes healthy, so this class runs after them.
  */
 @Tag("critical")
+@Tag("exclusive")
 class InstallationIT {
 
   private static final String WAIT = "kubectl wait --for=jsonpath='{.status.%s}'=%s ";
