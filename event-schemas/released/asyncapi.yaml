@@ -1224,6 +1224,14 @@ components:
         firmwareSerial:
           type: "string"
           description: "spec.domain.firmware.serial, which the guest sees"
+        claims:
+          type: "array"
+          description: "PersistentVolumeClaims of the other disks that the guest writes to; absent if there are none"
+          items:
+            type: "string"
+        paused:
+          type: "string"
+          description: "the reason of the condition Paused, or Frozen while the guest's file systems are frozen; absent otherwise"
     io.siterecovery.launcher-pod.observed.v1:
       title: "io.siterecovery.launcher-pod.observed.v1"
       type: "object"

@@ -26,6 +26,7 @@ metadata:
 
 metricsPort: 0
 ownObjectsPolicy: true
+snapshotPolicies: true
 memory: 256Mi
 cpu: 200m
 

@@ -2,6 +2,7 @@
 global:
   imageRegistry: ""
 imagePullSecrets: []
+name: site-manager
 
 api:
   url: http://tenant-manager:8080

@@ -12,6 +12,19 @@ kafka:
   saslMechanism: SCRAM-SHA-512
   caSecret: ""
 
+broker:
+  address: ""
+  serviceType: LoadBalancer
+  serviceAnnotations: {}
+  allowedCidrs: []
+  memory: 1Gi
+  cpu: 250m
+  storage: 10Gi
+  image:
+    repository: site-recovery/broker
+    tag: ""
+    digest: ""
+
 strimzi:
   create: false
   name: kafka
@@ -61,3 +74,4 @@ monitoring:
   labels: {}
   consoleUrl: ""
   docsUrl: ""
+  testAlert: false

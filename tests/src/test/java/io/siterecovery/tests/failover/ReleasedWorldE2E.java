@@ -59,6 +59,17 @@ class ReleasedWorldE2E {
       takesOver(own, RECORDED, ALL_VMS);
       finishesTheRun(own);
       assertThat(earlierRun(own)).isEqualTo("Completed 2");
+      keepsItsSnapshotSchedule(own);
+    }
+  }
+
+  @Test
+  @Tag("shard-4")
+  void is_taken_over_from_format_10_too() throws IOException {
+    try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+      takesOver(own, RECORDED.resolveSibling("world-format-10"), ALL_VMS);
+      finishesTheRun(own);
+      assertThat(earlierRun(own)).isEqualTo("Completed 2");
       takesSnapshots(own);
     }
   }
@@ -121,6 +132,10 @@ class ReleasedWorldE2E {
   private static void takesSnapshots(FailoverWorld in) {
     String schedule = "{\"spec\":{\"snapshots\":{\"cron\":\"0 3 * * *\"}}}";
     in.primary.ok("patch", "pg", "steady", "-n", NAMESPACE, "--type=merge", "-p", schedule);
+    keepsItsSnapshotSchedule(in);
+  }
+
+  private static void keepsItsSnapshotSchedule(FailoverWorld in) {
     NetworkSetup.eventually(
         () -> in.dr.field("pg", "steady", NAMESPACE, "{.spec.snapshots} {.status}"),
         "\"keep\":7",
@@ -258,6 +273,7 @@ class ReleasedWorldE2E {
     healthy(in.dr, NAMESPACE, "moved");
     in.primary.apply(failover(CANONICAL, NAMESPACE, "refused", "steady", "cluster9"));
     FailoverWorld.refusal(in.primary, NAMESPACE, "refused");
+    takesSnapshots(in);
     startRun(in);
     in.primary.ok(
         "annotate", "vmi", "app-server-1", "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");

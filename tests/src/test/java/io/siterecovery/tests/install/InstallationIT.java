@@ -176,10 +176,10 @@ class InstallationIT {
     in.assertThatRbacRefusedNothing();
   }
 
-  /** Builds the last release from Git, which takes too long for every fifth build. */
+  /** Builds the last release without an included broker from Git, which is too slow for CI. */
   @Test
   @Tag("campaign")
-  void an_upgrade_of_the_last_release_keeps_its_kafka_and_a_wrong_registry_harms_nothing()
+  void an_upgrade_of_version_0_1_keeps_its_kafka_and_a_wrong_registry_harms_nothing()
       throws Exception {
     Path old = Files.createDirectories(dir.resolve("released"));
     in.podman.type(
