@@ -117,8 +117,8 @@ final class GroupMembership {
     return switch (change) {
       case Change.Everything() -> register.groups();
       case Change.Namespace(var name) -> groupsIn(name).toList();
-      case Change.Machines(var namespace, var vms) -> with(namespace, vms);
-      case Change.Running(var namespace, var vms) -> with(namespace, vms);
+      case Change.Machines(var namespace, var vms) -> observing(namespace, vms);
+      case Change.Running(var namespace, var vms) -> observing(namespace, vms);
       case Change.Written(var namespace, var vms) ->
           with(namespace, vms).stream().filter(this::isBeingVerified).toList();
       case Change.Group(var group) -> List.of(group);
@@ -135,6 +135,13 @@ final class GroupMembership {
           Change.Resource _ ->
           List.of();
     };
+  }
+
+  /** A group also reports on the VMs that it selects and that run at both sites. */
+  private Collection<GroupId> observing(String namespace, Set<String> vms) {
+    Set<GroupId> groups = new LinkedHashSet<>(with(namespace, vms));
+    groups.addAll(view.network().refusing(namespace, vms));
+    return groups;
   }
 
   /** Counters decide something only until a failover has transferred the group. */

@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.PendingMembers;
+import io.siterecovery.failover.core.group.model.UnjoinedVms;
 import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.network.NetworkObservation;
 import io.siterecovery.failover.core.network.SiteObjects;
@@ -26,6 +27,7 @@ import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Builds observations of groups from the facts of a deployment. Each is cached per view version,
@@ -159,6 +162,14 @@ final class GroupObserver {
             .map(o -> PendingMembers.of(listed, o, o.fencingToken(tenant.name(), group)))
             .orElse(PendingMembers.NONE);
     List<Site> sites = listed.stream().map(pending::without).toList();
+    List<String> selected =
+        view.network().selection(group).ambiguous().stream()
+            .filter(vm -> !isCandidate && !named.contains(vm))
+            .toList();
+    List<String> waiting =
+        Stream.of(surplus.vms(), pending.vms().keySet(), selected)
+            .flatMap(Collection::stream)
+            .toList();
     Replication replication = new Replications(view, tenant).of(sites, ownership);
     Optional<Operation> operation =
         ownership.flatMap(o -> o.ownership().lock()).flatMap(register::operation);
@@ -182,12 +193,23 @@ final class GroupObserver {
             : closed,
         syncProblems.apply(group),
         view.pastFailovers(group),
-        restrictions(held, present).with(surplus, pending).expecting(tenant.granted().protocol()),
+        restrictions(held, present)
+            .with(surplus, pending, unjoined(group, waiting, ownership))
+            .expecting(tenant.granted().protocol()),
         view.pastTests(group),
         network(group),
         view.network().selection(group),
         Optional.ofNullable(stages.all().get(group)),
         view.snapshots(group));
+  }
+
+  private Optional<UnjoinedVms> unjoined(
+      GroupId group, List<String> vms, Optional<ObservedOwnership> ownership) {
+    if (vms.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Site> sites = clusters.stream().map(c -> site(c, group, vms)).toList();
+    return Optional.of(new UnjoinedVms(sites, new Replications(view, tenant).of(sites, ownership)));
   }
 
   private NetworkObservation network(GroupId group) {

@@ -112,7 +112,7 @@ record StatusAdvice(Finding finding, Optional<String> deployment, Optional<NextS
     return once;
   }
 
-  /** Whether it names VMs that are down. */
+  /** Whether it names VMs that are down, or that are corrupting their disks. */
   boolean isOutage() {
     return finding.severity().equals(Finding.CRITICAL)
         && finding.subjects().stream()

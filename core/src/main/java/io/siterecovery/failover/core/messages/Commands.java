@@ -38,6 +38,10 @@ public final class Commands {
     return "kubectl annotate pg %s -n %s %s=true".formatted(name, namespace, ApiGroups.ADOPT);
   }
 
+  public static String stopVm(String vm, String namespace) {
+    return "virtctl stop %s -n %s".formatted(vm, namespace);
+  }
+
   public static String startVm(String vm, String namespace) {
     return "virtctl start %s -n %s".formatted(vm, namespace);
   }

@@ -56,6 +56,7 @@ public final class GroupFindings {
       List<DownNode> downNodes,
       List<Replication.Host> outOfService,
       List<String> unprotectedDisks,
+      List<DoubleWriter> doubleWriters,
       Instant now) {}
 
   private final ReportedGroup group;
@@ -84,6 +85,7 @@ public final class GroupFindings {
   }
 
   private void evaluate() {
+    doubleWriters();
     String owned = ConditionType.OWNED.reasonIn(conditions);
     if (owned.equals("Moving")
         || ConditionType.READY_FOR_FAILOVER.reasonIn(conditions).equals("InOperation")) {
@@ -110,6 +112,25 @@ public final class GroupFindings {
           FindingType.UNCLAIMED,
           "not protected yet, because it has no active site");
     }
+  }
+
+  /**
+   * No state of the group hides this finding. Because it is raised first, it replaces the other
+   * findings of its type, whose repairs have to wait until only one guest writes.
+   */
+  private void doubleWriters() {
+    List<DoubleWriter> vms = context.doubleWriters();
+    if (vms.isEmpty()) {
+      return;
+    }
+    String namespace = group.id().namespace();
+    found.add(
+        raise(
+                FindingType.SPLIT_BRAIN_SUSPECTED,
+                "%s running at both sites on the same disk, which corrupts it: %s"
+                    .formatted(count(vms.size(), "VM"), names(vms, DoubleWriter::vm)))
+            .withSubjects(vms.stream().map(one -> Subject.vm(namespace, one.vm())).toList())
+            .withDetails(vms.stream().map(one -> one.nextStep(namespace)).toList()));
   }
 
   private void evaluateAt(String active, String standby) {

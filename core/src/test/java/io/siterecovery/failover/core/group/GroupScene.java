@@ -238,6 +238,7 @@ public abstract class GroupScene {
     @Nullable Boolean sharedFiles;
     @Nullable String stateOf;
     String volumePhase = "Bound";
+    String volumeHandle = "pvc-1";
     String provisioner = "linstor.csi.linbit.com";
     String placementCount = "";
     @Nullable String printableStatus;
@@ -423,7 +424,7 @@ public abstract class GroupScene {
               new PersistentVolumeFact(
                   meta("pv", Map.of()),
                   driver,
-                  "pvc-1",
+                  volumeHandle,
                   GROUP.namespace(),
                   "vm-disk",
                   volumePhase,

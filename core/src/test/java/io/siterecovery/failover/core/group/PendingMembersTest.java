@@ -73,7 +73,7 @@ class PendingMembersTest extends GroupScene {
 
   @Test
   void the_start_guard_releases_it_and_the_boot_order_omits_it() {
-    standing = standing.with(ExcessMembers.NONE, pending());
+    standing = standing.with(ExcessMembers.NONE, pending(), Optional.empty());
 
     assertThat(BootRelease.of(observe(), TARGET, Set.of("vm"), false).held()).isEmpty();
     assertThat(observe().desiredMembers()).isEmpty();

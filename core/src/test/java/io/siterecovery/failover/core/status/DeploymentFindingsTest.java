@@ -379,6 +379,7 @@ class DeploymentFindingsTest {
                 downNodes.getOrDefault(name, List.of()),
                 List.of(),
                 List.of(),
+                List.of(),
                 now),
             status.findings());
     json.set("findings", ResourceJson.mapper().valueToTree(found));

@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -136,6 +137,16 @@ public final class NetworkFacts {
 
   public Selection selection(GroupId group) {
     return selections.getOrDefault(group, Selection.NONE);
+  }
+
+  /** The groups whose selectors match one of these VMs, and have refused it as ambiguous. */
+  public List<GroupId> refusing(String namespace, Set<String> vms) {
+    return selections.keySet().stream()
+        .filter(
+            group ->
+                group.namespace().equals(namespace)
+                    && !Collections.disjoint(vms, selection(group).ambiguous()))
+        .toList();
   }
 
   public void setSelection(GroupId group, Selection selection) {

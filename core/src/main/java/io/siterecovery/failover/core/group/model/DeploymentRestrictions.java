@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * @param refusesProtection why a group without an active site is not protected
  * @param excess VMs that were added to a protected group beyond the limit
  * @param pending running VMs that were added to it, and that it would stop
+ * @param unjoined the state of the VMs that have not joined the group; empty if there are none
  * @param protocol the DRBD protocol that the deployment expects
  */
 public record DeploymentRestrictions(
@@ -19,6 +20,7 @@ public record DeploymentRestrictions(
     Optional<String> refusesProtection,
     ExcessMembers excess,
     PendingMembers pending,
+    Optional<UnjoinedVms> unjoined,
     Optional<String> protocol) {
 
   public static final DeploymentRestrictions NONE =
@@ -31,6 +33,7 @@ public record DeploymentRestrictions(
         refusesProtection,
         ExcessMembers.NONE,
         PendingMembers.NONE,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -41,15 +44,14 @@ public record DeploymentRestrictions(
         .reduce((one, other) -> one + "; " + other);
   }
 
-  public DeploymentRestrictions with(ExcessMembers surplus, PendingMembers elsewhere) {
-    return surplus.vms().isEmpty() && elsewhere.vms().isEmpty()
-        ? this
-        : new DeploymentRestrictions(
-            refusesFailovers, refusesProtection, surplus, elsewhere, protocol);
+  public DeploymentRestrictions with(
+      ExcessMembers surplus, PendingMembers elsewhere, Optional<UnjoinedVms> state) {
+    return new DeploymentRestrictions(
+        refusesFailovers, refusesProtection, surplus, elsewhere, state, protocol);
   }
 
   public DeploymentRestrictions expecting(Optional<String> expected) {
     return new DeploymentRestrictions(
-        refusesFailovers, refusesProtection, excess, pending, expected);
+        refusesFailovers, refusesProtection, excess, pending, unjoined, expected);
   }
 }

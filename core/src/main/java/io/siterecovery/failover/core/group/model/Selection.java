@@ -13,6 +13,14 @@ import java.util.List;
 public record Selection(List<UnprotectedVm> refused, List<String> unmatched, String whyNone) {
   public static final Selection NONE = new Selection(List.of(), List.of(), "");
 
+  /** The refused VMs that may have a running namesake at the other site. */
+  public List<String> ambiguous() {
+    return refused.stream()
+        .filter(vm -> vm.reason().equals(UnprotectedVm.AMBIGUOUS))
+        .map(UnprotectedVm::name)
+        .toList();
+  }
+
   public List<String> warnings() {
     return unmatched.stream()
         .map(

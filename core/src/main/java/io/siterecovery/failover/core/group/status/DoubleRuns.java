@@ -58,6 +58,7 @@ record DoubleRuns(GroupObservation observed) {
 
   Set<String> now() {
     Set<String> vms = new TreeSet<>();
+    new DoubleWriters(observed).all().forEach(writer -> vms.add(writer.vm()));
     active()
         .ifPresent(
             active ->

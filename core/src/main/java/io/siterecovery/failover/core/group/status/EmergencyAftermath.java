@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.group.status;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
+import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
@@ -239,10 +240,12 @@ final class EmergencyAftermath {
                     && report.isCurrentAt(observed.now(), Freshness.PROOF))
         .map(NodeReport::state)
         .filter(state -> observed.replication().vmsOf(state.resource()).contains(member.name()))
-        .anyMatch(
-            state ->
-                state.role().is(Role.PRIMARY)
-                    && state.volumes().stream().noneMatch(v -> Boolean.FALSE.equals(v.quorum())));
+        .anyMatch(EmergencyAftermath::takesWrites);
+  }
+
+  static boolean takesWrites(DrbdResourceState state) {
+    return state.role().is(Role.PRIMARY)
+        && state.volumes().stream().noneMatch(v -> Boolean.FALSE.equals(v.quorum()));
   }
 
   /**

@@ -384,6 +384,7 @@ public final class GroupReport {
             .flatMap(site -> site.members().stream())
             .flatMap(member -> Validation.unlistedDisks(member).stream())
             .toList(),
+        new DoubleWriters(observed).all(),
         observed.now());
   }
 

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.group.status;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
+import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DoubleRun;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
@@ -45,7 +46,20 @@ record StoredIncidents(GroupObservation observed) {
                                         old.lastTransitionTime(), observed.now()),
                                     false),
                                 latest)));
+    doubleWriters().forEach(vm -> runs.putIfAbsent(vm, new DoubleRun(observed.now(), false)));
     return runs;
+  }
+
+  /** A VM that had not joined its group had no entry of its own, so only the finding names it. */
+  private Stream<String> doubleWriters() {
+    return statuses()
+        .flatMap(status -> Stream.ofNullable(status.findings()))
+        .flatMap(List::stream)
+        .filter(finding -> finding.reason().equals(EmergencyAftermath.SPLIT_BRAIN))
+        .flatMap(
+            finding ->
+                finding.subjects().stream().filter(subject -> !subject.equals(finding.about())))
+        .map(Finding.Subject::name);
   }
 
   /** The site by VM. */

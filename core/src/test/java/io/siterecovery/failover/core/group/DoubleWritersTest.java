@@ -1,0 +1,146 @@
+package io.siterecovery.failover.core.group;
+
+import static io.siterecovery.failover.core.Fixtures.NOW;
+import static io.siterecovery.failover.core.Fixtures.SOURCE;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.replication;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.ExcessMembers;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.PendingMembers;
+import io.siterecovery.failover.core.group.model.UnjoinedVms;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.model.Finding;
+import io.siterecovery.model.ProtectionGroupStatus;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** By default, a VM that has not joined its group runs at both sites on one disk. */
+class DoubleWritersTest extends GroupScene {
+
+  private final SampleReplica first = new SampleReplica(SOURCE, "n1", "n2");
+  private final SampleReplica second = new SampleReplica(TARGET, "n2", "n1");
+
+  private boolean hasJoined;
+
+  DoubleWritersTest() {
+    source.up();
+    target.up().copied = true;
+    first.role = Role.PRIMARY;
+    second.role = Role.PRIMARY;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void the_finding_is_critical_and_names_the_standby_site(boolean isMember) {
+    hasJoined = isMember;
+
+    Finding finding = finding().orElseThrow();
+
+    assertThat(finding.severity()).isEqualTo("Critical");
+    assertThat(finding.message())
+        .endsWith("1 VM running at both sites on the same disk, which corrupts it: vm");
+    assertThat(finding.details())
+        .containsExactly("Stop vm on cluster2 now: virtctl stop vm -n production");
+    ownership = Optional.of(AT_TARGET.release());
+    assertThat(advice()).startsWith("Stop vm on cluster1 now");
+  }
+
+  @Test
+  void no_site_is_named_unless_one_is_certain_to_be_active() {
+    hasJoined = true;
+    ownership = Optional.of(Ownership.unclaimed());
+    assertThat(advice()).startsWith("Stop vm on one of the sites");
+
+    ownership = Optional.of(AT_SOURCE);
+    target.marked(AT_TARGET);
+    assertThat(advice()).as("frozen").startsWith("Stop vm on one of the sites");
+  }
+
+  @Test
+  void neither_a_failover_nor_an_unreachable_api_server_hides_it() {
+    source.known = false;
+    assertThat(finding()).isPresent();
+
+    source.known = true;
+    source.vmRuns = false;
+    ownership = Optional.of(CLOSED);
+    assertThat(advice()).isEqualTo("vm is being stopped on cluster1");
+  }
+
+  @Test
+  void namesakes_with_disks_of_their_own_are_no_finding() {
+    target.volumeHandle = "pvc-1/1";
+
+    assertThat(finding()).isEmpty();
+  }
+
+  @Test
+  void a_guest_that_only_its_api_server_shows_is_no_finding() {
+    second.role = Role.SECONDARY;
+
+    assertThat(finding()).isEmpty();
+  }
+
+  @Test
+  void a_late_heartbeat_counts_unless_the_node_may_have_just_died() {
+    second.heardAt = NOW.minusSeconds(5);
+    assertThat(finding()).isPresent();
+
+    target.known = false;
+    assertThat(finding()).isEmpty();
+
+    target.known = true;
+    target.vmRuns = false;
+    assertThat(finding()).isEmpty();
+  }
+
+  @Test
+  void the_damage_is_reported_after_the_vm_has_joined_until_it_is_restarted() {
+    source.status = status();
+    target.down();
+    second.role = Role.SECONDARY;
+    hasJoined = true;
+
+    source.status = status();
+    assertThat(advice()).contains("Restart the VMs and check their file systems");
+
+    source.instanceStarted = NOW.plusSeconds(1);
+    assertThat(finding()).isEmpty();
+  }
+
+  private String advice() {
+    return finding().orElseThrow().details().getFirst();
+  }
+
+  private Optional<Finding> finding() {
+    return Objects.requireNonNull(status().findings()).stream()
+        .filter(one -> one.reason().equals("SplitBrainSuspected"))
+        .findFirst();
+  }
+
+  private ProtectionGroupStatus status() {
+    replication = replication(first.report(), second.report());
+    GroupObservation listed = observe();
+    if (hasJoined) {
+      return statuses().getLast().status();
+    }
+    standing =
+        standing.with(
+            ExcessMembers.NONE,
+            new PendingMembers(Map.of("vm", TARGET), Set.of()),
+            Optional.of(new UnjoinedVms(listed.sites(), replication)));
+    GroupObservation withoutVm = observe().of(Set.of());
+    standing = DeploymentRestrictions.NONE;
+    return GroupPolicy.decide(withoutVm).statuses().getLast().status();
+  }
+}
