@@ -38,7 +38,10 @@ final class Rescue {
     this.events = events;
     this.rules = rules;
     this.calm =
-        !world.layout().unclear() && Collections.disjoint(wanted, FaultKind.aroundPlannedOnes());
+        !world.layout().unclear()
+            && !wanted.contains(FaultKind.SITES)
+            && !wanted.contains(FaultKind.HUB)
+            && Collections.disjoint(wanted, FaultKind.aroundPlannedOnes());
     this.disaster =
         new Disaster(events, random.fork(), trace, world, network, wanted, until, rules::edited);
     this.rescuer = new Rescuer(events, random.fork(), trace, world, disaster.left());

@@ -293,14 +293,17 @@ public final class Schedule {
     rescue.ifPresent(
         r -> r.run(this::until, this::failed, () -> earlyReturn.ifPresent(EarlyReturn::begin)));
     earlyReturn.ifPresent(early -> until(events.micros() + early.length()));
+    oracle.doubleWriters().setCanReport(true);
     operators.repairUntilQuiet();
     long deadline = settle();
     if (!failed()
         && rescue.isEmpty()
         && faults.has(FaultKind.BROKER)
         && faults.has(FaultKind.NODES)) {
+      oracle.doubleWriters().setCanReport(false);
       new RebootWithoutKafka(events, new RandomSource(~seed), trace, world, control, oracle)
           .run(this::until);
+      oracle.doubleWriters().setCanReport(true);
       operators.repairUntilQuiet();
       deadline = settle();
     }
@@ -367,7 +370,7 @@ public final class Schedule {
   private boolean settled() {
     return oracle.end().open().isEmpty()
         && !oracle.end().anyLocked()
-        && oracle.end().unrepaired().isEmpty()
+        && oracle.end().isRepaired()
         && world.agents().keySet().stream().noneMatch(world.hosts()::isStartingUp)
         && Stream.of(World.EAST, World.WEST).noneMatch(world.hosts()::waitsForSlowGuest);
   }
@@ -392,6 +395,7 @@ public final class Schedule {
         .list(ResourceKind.FAILOVER, null)
         .forEach(f -> ends.merge(end(f), 1, Integer::sum));
     shipped.ifPresent(s -> s.reached().forEach(situation -> ends.put(situation.label(), 1)));
+    oracle.excused().forEach(excuse -> ends.put(excuse.label(), 1));
     return ends;
   }
 

@@ -2,6 +2,7 @@ package io.siterecovery.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.simulator.oracle.Excuse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -9,27 +10,20 @@ import java.util.stream.LongStream;
 
 /**
  * The worker processes that all tests in this JVM share, because a JVM needs 30 s of CPU time to
- * warm up. They run at low priority: the end-to-end tests of the same build have real-time
- * deadlines, and schedules do not.
+ * warm up. They run at low priority: the end-to-end tests beside them in {@code mvn verify} have
+ * real-time deadlines, and schedules do not.
  */
 final class Workers {
 
   static final WorkerPool ALL =
       new WorkerPool(Runtime.getRuntime().availableProcessors(), "nice", "-n", "19");
 
-  private record Known(Set<FaultKind> faults, long seed, String rule) {}
-
-  /** Known violations, which docs/internals/simulator.md lists with these seeds. */
-  private static final Set<Known> KNOWN =
-      Set.of(
-          new Known(
-              FaultKind.parse("calls,crashes,pauses,orders,sites,emergencies,members"),
-              42,
-              "StandbyVmsStop"),
-          new Known(FaultKind.aroundPlannedOnes(), 102, "ReplicationIsRepaired"));
+  /** Excused situations are rare. If one becomes common, its excuse probably hides a bug. */
+  private static final int MAX_EXCUSED_PERCENT = 5;
 
   /**
-   * Runs the first schedules with these faults. Only known violations may occur.
+   * Runs the first schedules with these faults. The seeds are fixed, so that a commit always gets
+   * the same result.
    *
    * @param mutant empty for no planted bug
    */
@@ -44,7 +38,6 @@ final class Workers {
           tally.add(outcome);
           outcome
               .violation()
-              .filter(found -> !isKnown(faults, outcome.seed(), found.rule()))
               .ifPresent(
                   violation ->
                       broken.add(
@@ -53,11 +46,12 @@ final class Workers {
         });
     assertThat(broken).isEmpty();
     assertThat(tally.schedules()).isEqualTo(schedules);
+    for (Excuse excuse : Excuse.values()) {
+      assertThat(tally.ended(excuse.label()))
+          .as(excuse.label())
+          .isLessThanOrEqualTo(2 + schedules * MAX_EXCUSED_PERCENT / 100);
+    }
     return tally;
-  }
-
-  private static boolean isKnown(Set<FaultKind> faults, long seed, String rule) {
-    return KNOWN.contains(new Known(faults, seed, rule));
   }
 
   private Workers() {}

@@ -5,8 +5,11 @@ import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Observation;
+import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.simulator.mutant.AlteredDecisions.Step;
 import java.util.List;
+import java.util.Optional;
 
 /** Bugs in which the control plane writes its own excuse, or writes nothing. */
 final class ExcuseMutants {
@@ -19,7 +22,21 @@ final class ExcuseMutants {
         Mutant.doing(
             "no-ownership",
             "a group never gets a GroupOwnership",
-            (observed, actions) -> observed.ownership().isEmpty() ? List.of() : actions));
+            (observed, actions) -> observed.ownership().isEmpty() ? List.of() : actions),
+        Mutant.deciding(
+            "only-members-run-twice",
+            "a VM that has not joined its group is not checked for two writers",
+            original ->
+                AlteredDecisions.withGroupObservation(
+                    original, ExcuseMutants::withoutUnjoinedVms)));
+  }
+
+  private static GroupObservation withoutUnjoinedVms(GroupObservation observed) {
+    DeploymentRestrictions all = observed.restrictions();
+    return RecordCopy.with(
+        observed,
+        GroupObservation::restrictions,
+        all.with(all.excess(), all.pending(), Optional.empty()));
   }
 
   private static Decision withoutLastVm(Step original, Active state, Observation observed) {

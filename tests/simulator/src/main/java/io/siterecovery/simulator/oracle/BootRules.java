@@ -17,7 +17,6 @@ import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -30,10 +29,10 @@ final class BootRules {
   private final World world;
   private final StoredState truth;
   private final LongSupplier now;
-  private final BiConsumer<String, String> found;
+  private final Violations found;
   private final Map<String, Long> undefined = new HashMap<>();
 
-  BootRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
+  BootRules(World world, StoredState truth, LongSupplier now, Violations found) {
     this.world = world;
     this.truth = truth;
     this.now = now;
@@ -82,7 +81,8 @@ final class BootRules {
         .filter(other -> !kubeVirt.hasBeenReadySince(other, since))
         .forEach(
             other ->
-                found.accept(
+                found.unless(
+                    truth.excuses().dependencyDeleted(other, change.server().name()),
                     "BootOrder",
                     change.author().who()
                         + " started "

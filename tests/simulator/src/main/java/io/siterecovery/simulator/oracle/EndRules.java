@@ -14,7 +14,6 @@ import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -26,9 +25,9 @@ public final class EndRules {
   private final World world;
   private final StoredState truth;
   private final DiskRules disks;
-  private final BiConsumer<String, String> found;
+  private final Violations found;
 
-  EndRules(World world, StoredState truth, DiskRules disks, BiConsumer<String, String> found) {
+  EndRules(World world, StoredState truth, DiskRules disks, Violations found) {
     this.world = world;
     this.truth = truth;
     this.disks = disks;
@@ -51,9 +50,15 @@ public final class EndRules {
             g -> truth.ownership(g).filter(o -> o.lock().isPresent() || moving(o)).isPresent());
   }
 
-  /** Disks of protected VMs that node agents still have to repair, each with its state. */
-  public List<String> unrepaired() {
-    List<String> all = new ArrayList<>();
+  public boolean isRepaired() {
+    return unrepaired().stream().allMatch(disk -> disk.excuse().isPresent());
+  }
+
+  private record Unrepaired(String state, Optional<Excuse> excuse) {}
+
+  /** Disks of protected VMs that node agents still have to repair. */
+  private List<Unrepaired> unrepaired() {
+    List<Unrepaired> all = new ArrayList<>();
     for (Group group : world.layout().groups()) {
       for (String site : List.of(World.EAST, World.WEST)) {
         if (world.agentsAct(group)
@@ -61,22 +66,32 @@ public final class EndRules {
             && !truth.isInvalid(group)
             && isDesiredRunning(group, site)) {
           members(group).stream()
-              .filter(m -> !waitsToJoin(group, m, site))
-              .flatMap(m -> m.claims().stream().map(pvc -> world.disk(m, pvc)))
-              .filter(disk -> !disk.hasDivergedWithin(site))
-              .forEach(disk -> disk.stuck().ifPresent(why -> all.add(disk.name() + ": " + why)));
+              .filter(m -> !existsOnlyAtStandby(group, m, site))
+              .flatMap(m -> unrepaired(group, m, site))
+              .forEach(all::add);
         }
       }
     }
     return all;
   }
 
+  private Stream<Unrepaired> unrepaired(Group group, Machine machine, String site) {
+    return machine.claims().stream()
+        .map(pvc -> world.disk(machine, pvc))
+        .filter(disk -> !disk.hasDivergedWithin(site))
+        .flatMap(disk -> disk.stuck().map(why -> disk.name() + ": " + why).stream())
+        .map(
+            state ->
+                new Unrepaired(
+                    state, truth.excuses().waitsToJoin(group, machine, World.otherThan(site))));
+  }
+
   /**
    * A VM that exists only at the standby site is not protected yet, so agents leave its disks
    * alone. The group must report that.
    */
-  private boolean waitsToJoin(Group group, Machine machine, String activeSite) {
-    String standby = activeSite.equals(World.EAST) ? World.WEST : World.EAST;
+  private boolean existsOnlyAtStandby(Group group, Machine machine, String activeSite) {
+    String standby = World.otherThan(activeSite);
     return truth.existsOnlyAt(standby, machine)
         && truth.definitions(group).stream()
             .allMatch(
@@ -107,7 +122,8 @@ public final class EndRules {
         found.accept("OperationsEnd", failover.key() + " ended without a reason");
       }
     }
-    unrepaired().forEach(disk -> found.accept("ReplicationIsRepaired", disk));
+    unrepaired()
+        .forEach(disk -> found.unless(disk.excuse(), "ReplicationIsRepaired", disk.state()));
     world.layout().groups().forEach(this::check);
   }
 
@@ -217,17 +233,20 @@ public final class EndRules {
       if (truth.existsOnlyAt(site, machine)) {
         continue;
       }
+      Optional<Excuse> waiting = truth.excuses().waitsToJoin(group, machine, site);
       world
           .kubeVirt(site)
           .guest(machine)
           .filter(g -> !g.isOff() && !g.isStubborn())
           .ifPresent(
-              g -> found.accept("StandbyVmsStop", g + " is still running at the standby site"));
+              g ->
+                  found.unless(
+                      waiting, "StandbyVmsStop", g + " is still running at the standby site"));
       if (truth.hasNoValidSpec(group)) {
         continue;
       }
       if (!truth.listed(site, group.namespace(), machine.name())) {
-        found.accept("FenceIsEnforced", machine + " is not fenced on " + site);
+        found.unless(waiting, "FenceIsEnforced", machine + " is not fenced on " + site);
       }
       Admission admission = world.at(site).admission();
       if (admission.served() && !admission.inForce(group.namespace())) {
@@ -302,7 +321,14 @@ public final class EndRules {
       boolean exists =
           !mayBeAbsent || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
       if (exists && !lives && should) {
-        found.accept("DesiredVmsRun", machine + " is not running on its active site " + site);
+        Excuses excuses = truth.excuses();
+        found.unless(
+            excuses
+                .waitsToJoin(group, machine, World.otherThan(site))
+                .or(() -> excuses.addedAfterFencing(machine, site))
+                .or(() -> excuses.powerContested(group, machine, site)),
+            "DesiredVmsRun",
+            machine + " is not running on its active site " + site);
       }
     }
   }

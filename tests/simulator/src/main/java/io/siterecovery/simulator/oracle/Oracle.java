@@ -12,10 +12,12 @@ import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,8 @@ public final class Oracle {
   private final EndRules end;
   private final RescueRules rescue;
   private final Isolation isolation;
+  private final DoubleWriterRules doubleWriters;
+  private final Set<Excuse> excused = EnumSet.noneOf(Excuse.class);
   private final List<Machine> machines;
   private final Map<String, List<String>> callsThisSecond = new HashMap<>();
 
@@ -54,22 +58,24 @@ public final class Oracle {
     this.world = world;
     this.events = events;
     this.trace = trace;
+    Violations violations = this::foundUnless;
     this.truth = new StoredState(world, new UserActions(world, events::micros));
-    this.writes = new WriteRules(world, truth, events::micros, this::found);
-    this.loss = new LossRules(world, truth, events::micros, this::found);
-    this.ownerships = new OwnershipRules(world, truth, writes, loss, events::micros, this::found);
-    this.progress = new ProgressRules(world, truth, ownerships, events::micros, this::found);
-    this.boot = new BootRules(world, truth, events::micros, this::found);
-    this.taints = new TaintRules(world, truth, events::micros, this::found);
-    this.disks = new DiskRules(world, truth, this::found);
-    this.keep = new KeepRules(world, truth, events::micros, this::found);
-    this.end = new EndRules(world, truth, disks, this::found);
-    this.rescue = new RescueRules(world, truth, events::micros, trace, this::found);
-    this.isolation = new Isolation(world, this::found);
+    this.writes = new WriteRules(world, truth, events::micros, violations);
+    this.loss = new LossRules(world, truth, events::micros, violations);
+    this.ownerships = new OwnershipRules(world, truth, writes, loss, events::micros, violations);
+    this.progress = new ProgressRules(world, truth, ownerships, events::micros, violations);
+    this.boot = new BootRules(world, truth, events::micros, violations);
+    this.taints = new TaintRules(world, truth, events::micros, violations);
+    this.disks = new DiskRules(world, truth, violations);
+    this.keep = new KeepRules(world, truth, events::micros, violations);
+    this.end = new EndRules(world, truth, disks, violations);
+    this.rescue = new RescueRules(world, truth, events::micros, trace, violations);
+    this.isolation = new Isolation(world, violations);
+    this.doubleWriters = new DoubleWriterRules(world, truth, events::micros, violations);
     this.machines = world.layout().groups().stream().flatMap(g -> g.machines().stream()).toList();
     world.servers().forEach(server -> server.listen(this::written));
-    ActionRules actions = new ActionRules(world, events, this::found);
-    this.consent = new ConsentRules(world, truth, actions, this::found);
+    ActionRules actions = new ActionRules(world, events, violations);
+    this.consent = new ConsentRules(world, truth, actions, violations);
     world
         .agents()
         .values()
@@ -86,6 +92,15 @@ public final class Oracle {
 
   public Optional<Violation> violation() {
     return Optional.ofNullable(first);
+  }
+
+  /** The excuses that this schedule has needed. */
+  public Set<Excuse> excused() {
+    return Set.copyOf(excused);
+  }
+
+  public DoubleWriterRules doubleWriters() {
+    return doubleWriters;
   }
 
   public Isolation isolation() {
@@ -167,13 +182,18 @@ public final class Oracle {
   public void checkStep() {
     for (Machine machine : machines) {
       if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
-        found(
-            "SingleWriter", "two writers: " + world.guests(machine).map(Guest::toString).toList());
+        doubleWriters.hasTwoWriters(machine);
+        if (world.guests(machine).noneMatch(this::isExcused)) {
+          found(
+              "SingleWriter",
+              "two writers: " + world.guests(machine).map(Guest::toString).toList());
+        }
       }
     }
     if (events.micros() >= nextSample) {
       nextSample = events.micros() + 5 * EventQueue.SECOND;
       loss.checkStep();
+      doubleWriters.checkSample();
     }
     if (world.disksWereRemade()) {
       machines.forEach(disks::checkStep);
@@ -201,11 +221,15 @@ public final class Oracle {
   }
 
   private boolean writes(String site, Machine machine) {
-    return world
-        .kubeVirt(site)
-        .guest(machine)
-        .filter(g -> g.canWrite() && !isExcused(g))
-        .isPresent();
+    return world.kubeVirt(site).guest(machine).filter(Guest::canWrite).isPresent();
+  }
+
+  private void foundUnless(Optional<Excuse> excuse, String rule, String what) {
+    if (excuse.isEmpty()) {
+      found(rule, what);
+    } else if (excused.add(excuse.get())) {
+      trace.log("oracle", () -> "%s (%s: %s)".formatted(excuse.get().label(), rule, what));
+    }
   }
 
   public void found(String rule, String what) {

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -36,7 +35,7 @@ final class OwnershipRules {
   private final WriteRules writes;
   private final LossRules loss;
   private final LongSupplier now;
-  private final BiConsumer<String, String> found;
+  private final Violations found;
   private final RecoveryRules recovery;
   private final FalseConfirmations confirmations;
   private final Map<Group, Long> heldSince = new HashMap<>();
@@ -47,7 +46,7 @@ final class OwnershipRules {
       WriteRules writes,
       LossRules loss,
       LongSupplier now,
-      BiConsumer<String, String> found) {
+      Violations found) {
     this.world = world;
     this.truth = truth;
     this.writes = writes;
@@ -103,6 +102,7 @@ final class OwnershipRules {
       followed(group, before, next);
       return;
     }
+    truth.users().failsOver(group, next.owner() instanceof Owner.Moving);
     switch (next.owner()) {
       case Owner.Unclaimed() -> {
         // The record of a group that a user has deleted keeps only its history.
@@ -259,7 +259,8 @@ final class OwnershipRules {
           .filter(r -> r.site().equals(to))
           .noneMatch(Replica::complete)) {
         List<String> all = resource.replicas().stream().map(Replica::described).toList();
-        found.accept(
+        found.unless(
+            truth.excuses().writeLostInCrash(resource),
             "TargetHasAllWrites",
             "ownership was transferred to "
                 + to

@@ -13,7 +13,6 @@ import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /** The status of a Failover must be true. */
@@ -29,7 +28,7 @@ final class ProgressRules {
   private final StoredState truth;
   private final OwnershipRules ownerships;
   private final LongSupplier time;
-  private final BiConsumer<String, String> found;
+  private final Violations found;
 
   /** Times of the first status of each Failover, by uid. */
   private final Map<String, Long> begun = new HashMap<>();
@@ -45,7 +44,7 @@ final class ProgressRules {
       StoredState truth,
       OwnershipRules ownerships,
       LongSupplier time,
-      BiConsumer<String, String> found) {
+      Violations found) {
     this.world = world;
     this.truth = truth;
     this.ownerships = ownerships;
@@ -143,8 +142,10 @@ final class ProgressRules {
               && !truth.isLeftBehind(group.get(), machine)
               && !isNamedAsUnmarked(failover, machine, target);
       if (should && !ran) {
-        found.accept(
-            "CompletedMeansRunning", change.key() + " is Completed, but " + machine + " never ran");
+        found.unless(
+            truth.excuses().addedAfterFencing(machine, target),
+            "CompletedMeansRunning",
+            change.key() + " is Completed, but " + machine + " never ran");
       }
     }
   }

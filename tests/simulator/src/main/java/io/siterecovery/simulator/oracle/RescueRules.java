@@ -14,11 +14,11 @@ import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -56,9 +56,10 @@ public final class RescueRules {
   private final StoredState truth;
   private final LongSupplier time;
   private final RunTrace trace;
-  private final BiConsumer<String, String> found;
+  private final Violations found;
   private final Map<Machine, Long> able = new HashMap<>();
   private final Map<Machine, Long> granted = new HashMap<>();
+  private final Set<Machine> started = new HashSet<>();
   private final Map<Machine, String> reported = new HashMap<>();
   private final Map<Group, List<String>> edits = new HashMap<>();
   private final Map<Group, Boolean> dryRunPassed = new HashMap<>();
@@ -73,12 +74,7 @@ public final class RescueRules {
   private long began;
   private boolean wasCalm;
 
-  RescueRules(
-      World world,
-      StoredState truth,
-      LongSupplier time,
-      RunTrace trace,
-      BiConsumer<String, String> found) {
+  RescueRules(World world, StoredState truth, LongSupplier time, RunTrace trace, Violations found) {
     this.world = world;
     this.truth = truth;
     this.time = time;
@@ -170,9 +166,27 @@ public final class RescueRules {
         .ifPresent(group -> edits.put(group, StoredState.names(now)));
   }
 
+  /** A user who deletes the only object that has an edit deletes the edit too. */
+  private void forgetDeletedEdits(Change change) {
+    Stored now = change.now();
+    if (change.author().human()
+        && change.key().kind().equals(ResourceKind.PROTECTION_GROUP)
+        && (now == null || now.deleting())) {
+      edits
+          .entrySet()
+          .removeIf(
+              edit ->
+                  StoredState.isOf(edit.getKey(), change.key())
+                      && truth.definitions(edit.getKey()).stream()
+                          .noneMatch(
+                              d -> !d.deleting() && StoredState.names(d).equals(edit.getValue())));
+    }
+  }
+
   /** One request must be enough: it may be slow, but must not give up on recoverable VMs. */
   void landed(Change change) {
     listed(change);
+    forgetDeletedEdits(change);
     Stored now = change.now();
     if (target.isEmpty()
         || now == null
@@ -195,11 +209,12 @@ public final class RescueRules {
   }
 
   private void ended(Group group, Stored failover) {
-    boolean failed = failover.text("status", "state").equals("Failed");
+    boolean failed =
+        failover.text("status", "state").equals("Failed") && !truth.users().hasCancelled(failover);
     String holder =
         truth.ownership(group).flatMap(Ownership::lock).map(lock -> lock.uid()).orElse("");
     if (failover.at("spec", "dryRun").asBoolean()) {
-      dryRunPassed.put(group, !failed);
+      dryRunPassed.put(group, failover.text("status", "state").equals("Completed"));
       lockedAtDryRun.put(group, holder);
       return;
     }
@@ -212,8 +227,9 @@ public final class RescueRules {
             && !holder.isEmpty()
             && !holder.equals(failover.uid())
             && !holder.equals(lockedAtDryRun.get(group));
-    if (failed && promised && !overtaken) {
-      found.accept(
+    if (failed && promised) {
+      found.unless(
+          Excuses.when(overtaken, Excuse.LOCKED_AFTER_DRY_RUN),
           "DryRunPredictsResult",
           "the dry run passed, but %s failed: %s"
               .formatted(failover.key().name(), failover.text("status", "message")));
@@ -232,12 +248,12 @@ public final class RescueRules {
     group.machines().stream()
         .filter(_ -> !busy && !unprobed)
         .filter(m -> failed && !runs(m) && obstacle(group, m).isEmpty())
-        .findFirst()
-        .ifPresent(m -> refused(m, failover));
+        .forEach(m -> refused(m, failover));
   }
 
   private void refused(Machine machine, Stored failover) {
-    found.accept(
+    found.unless(
+        truth.excuses().survivorsCutOff(machine, target),
         "NoNeedlessRefusal",
         "%s could run on %s, but %s failed: %s"
             .formatted(machine, target, failover.key().name(), failover.text("status", "message")));
@@ -246,7 +262,7 @@ public final class RescueRules {
   /**
    * Checks all VMs from time to time.
    *
-   * @return whether every recoverable VM is running
+   * @return whether no recoverable VM is still awaited
    */
   public boolean checkStep() {
     boolean all = true;
@@ -273,10 +289,12 @@ public final class RescueRules {
     }
     long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
     if (time.getAsLong() - since > SOON) {
-      found.accept(
+      found.unless(
+          whyNotStarted(group, machine).or(() -> truth.excuses().survivorsCutOff(machine, target)),
           "RecoverableVmsRun",
           "%s could run on %s but is not running: %s"
               .formatted(machine, target, lastStatusMessage(group)));
+      return true;
     }
     if (truth.heldAt(group, target)) {
       startsAtOnce(group, machine, since);
@@ -291,15 +309,26 @@ public final class RescueRules {
       return;
     }
     long since = granted.computeIfAbsent(machine, _ -> time.getAsLong());
-    if (ableSince < since
-        && time.getAsLong() - since > AT_ONCE
-        && world.kubeVirt(target).guest(machine).isEmpty()) {
-      found.accept(
+    // A VM that is being rescheduled has no guest for a moment.
+    if (world.kubeVirt(target).guest(machine).isPresent()) {
+      started.add(machine);
+    }
+    if (ableSince < since && time.getAsLong() - since > AT_ONCE && !started.contains(machine)) {
+      found.unless(
+          whyNotStarted(group, machine),
           "VmsStartPromptly",
           "%s was transferred to %s %d s ago, but %s has not been started"
               .formatted(
                   group, target, (time.getAsLong() - since) / EventQueue.SECOND, machine.name()));
     }
+  }
+
+  private Optional<Excuse> whyNotStarted(Group group, Machine machine) {
+    Excuses excuses = truth.excuses();
+    return excuses
+        .tokenMissing(machine, target)
+        .or(() -> excuses.addedAfterFencing(machine, target))
+        .or(() -> excuses.dependencyStopping(group, machine));
   }
 
   private boolean runs(Machine machine) {

@@ -34,6 +34,10 @@ public final class StoredState {
     this.users = users;
   }
 
+  Excuses excuses() {
+    return new Excuses(world, this);
+  }
+
   UserActions users() {
     return users;
   }

@@ -32,8 +32,15 @@ final class UserActions {
   private final Set<Machine> withoutPvc = new HashSet<>();
   private final Map<Machine, Long> changedAt = new HashMap<>();
   private final Map<Group, Set<String>> editedOn = new HashMap<>();
+  private final Set<Machine> unlistedNow = new HashSet<>();
+  private final Set<Machine> unlistedAtFailover = new HashSet<>();
+  private final Set<String> cancelled = new HashSet<>();
+  private final Set<AtSite> started = new HashSet<>();
+  private final Map<AtSite, Integer> switches = new HashMap<>();
   private final Set<Group> stopped = new HashSet<>();
   private final Set<Group> reset = new HashSet<>();
+
+  private record AtSite(Machine machine, String site) {}
 
   UserActions(World world, LongSupplier now) {
     this.world = world;
@@ -60,6 +67,32 @@ final class UserActions {
   /** Whether a user has removed the VM's fencing token, or has deleted or created the VM. */
   boolean hasUnmarked(Machine machine) {
     return unmarked.contains(machine);
+  }
+
+  /** Whether a user had the VM out of its group at the last fencing or transfer. */
+  boolean wasUnlistedAtFailover(Machine machine) {
+    return unlistedAtFailover.contains(machine);
+  }
+
+  boolean hasStarted(Machine machine, String site) {
+    return started.contains(new AtSite(machine, site));
+  }
+
+  /** How often users have started or stopped the VM there. */
+  int switches(Machine machine, String site) {
+    return switches.getOrDefault(new AtSite(machine, site), 0);
+  }
+
+  boolean hasCancelled(Stored failover) {
+    return cancelled.contains(failover.uid());
+  }
+
+  /** The group begins to leave its site, or arrives at one. */
+  void failsOver(Group group, boolean begins) {
+    if (begins) {
+      group.machines().forEach(unlistedAtFailover::remove);
+    }
+    group.machines().stream().filter(unlistedNow::contains).forEach(unlistedAtFailover::add);
   }
 
   boolean hasDeletedPvcOf(Machine machine) {
@@ -104,6 +137,9 @@ final class UserActions {
       forcedRuns.add(after.uid());
     }
     if (change.key().kind().equals(ResourceKind.FAILOVER)) {
+      if (after != null && after.at("spec", "cancel").asBoolean()) {
+        cancelled.add(after.uid());
+      }
       if (after != null
           && after.text("spec", "failoverType").equals("emergency")
           && after.at("spec", "force").asBoolean()) {
@@ -141,8 +177,11 @@ final class UserActions {
     }
     for (Machine machine : group.machines()) {
       boolean listed = StoredState.lists(after, machine);
-      if (!listed) {
+      if (listed) {
+        unlistedNow.remove(machine);
+      } else {
         unlisted.add(machine);
+        unlistedNow.add(machine);
       }
       if (before == null || listed != StoredState.lists(before, machine)) {
         changedAt.put(machine, now.getAsLong());
@@ -165,7 +204,18 @@ final class UserActions {
           && (before == null || deleted || (hasToken(before) && !hasToken(after)))) {
         unmarked.add(machine);
       }
+      if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE) && isOn(before) != isOn(after)) {
+        AtSite vm = new AtSite(machine, change.server().name());
+        switches.merge(vm, 1, Integer::sum);
+        if (isOn(after)) {
+          started.add(vm);
+        }
+      }
     }
+  }
+
+  private static boolean isOn(@Nullable Stored vm) {
+    return vm != null && !WriteRules.halted(vm);
   }
 
   private static boolean hasToken(@Nullable Stored vm) {

@@ -13,13 +13,15 @@ import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Checks each write of the control plane at the moment when it takes effect. */
@@ -33,16 +35,19 @@ final class WriteRules {
   private final World world;
   private final StoredState truth;
   private final LongSupplier now;
-  private final BiConsumer<String, String> found;
+  private final Violations found;
   private final Map<Group, Map<Long, Owner>> holders = new HashMap<>();
   private final Map<String, FencingToken> highest = new HashMap<>();
   private final Map<String, Long> desiredStopped = new HashMap<>();
   private final Set<String> everFenced = new HashSet<>();
   private final Map<Group, Set<String>> disturbed = new HashMap<>();
   private final Set<String> unpreventable = new HashSet<>();
-  private final Set<Group> recordsDeleted = new HashSet<>();
 
-  WriteRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
+  private final List<Deletion> deletions = new ArrayList<>();
+
+  private record Deletion(Group group, Ownership ownership, long micros) {}
+
+  WriteRules(World world, StoredState truth, LongSupplier now, Violations found) {
     this.world = world;
     this.truth = truth;
     this.now = now;
@@ -131,7 +136,8 @@ final class WriteRules {
     if (before != null
         && !(change.before() == null && now != null && halted(now))
         && before.isHigherThan(written.get())
-        && !(recordsDeleted.contains(group) && isForgotten(group, change, before))) {
+        && !(deletions.stream().anyMatch(d -> d.group().equals(group))
+            && isForgotten(group, change, before))) {
       found.accept(
           "TokensNeverRegress",
           change.author().who()
@@ -161,20 +167,18 @@ final class WriteRules {
 
   /** VMs are started only at the active site, or at a source that fencing has not reached yet. */
   private void started(String site, Group group, Optional<Ownership> ownership, Change change) {
-    boolean may =
-        ownership
-            .map(
-                o ->
-                    switch (o.owner()) {
-                      case Owner.At(var at) ->
-                          at.name().equals(site) && !o.notRecovered().contains(change.key().name());
-                      case Owner.Moving(var from, _) ->
-                          from.name().equals(site) && claimed(change).epoch() < o.epoch();
-                      case Owner.Unclaimed() -> false;
-                    })
-            .orElse(false);
-    if (!may) {
-      found.accept(
+    Predicate<Ownership> allows =
+        o ->
+            switch (o.owner()) {
+              case Owner.At(var at) ->
+                  at.name().equals(site) && !o.notRecovered().contains(change.key().name());
+              case Owner.Moving(var from, _) ->
+                  from.name().equals(site) && claimed(change).epoch() < o.epoch();
+              case Owner.Unclaimed() -> false;
+            };
+    if (ownership.filter(allows).isEmpty()) {
+      found.unless(
+          ownershipDeleted(group, allows),
           "SingleWriter",
           change.author().who()
               + " started "
@@ -186,6 +190,15 @@ final class WriteRules {
               + " is "
               + ownership.map(Ownership::owner));
     }
+  }
+
+  /** The write was right under a GroupOwnership that a user deleted while it was under way. */
+  private Optional<Excuse> ownershipDeleted(Group group, Predicate<Ownership> allows) {
+    return deletions.stream()
+        .filter(d -> d.group().equals(group) && now.getAsLong() - d.micros() < STALE)
+        .filter(d -> allows.test(d.ownership()))
+        .findFirst()
+        .map(_ -> Excuse.OWNERSHIP_DELETED);
   }
 
   private static FencingToken claimed(Change change) {
@@ -210,7 +223,13 @@ final class WriteRules {
             && heldUnder(group, claimed(change), site);
     boolean unclaimed = ownership.map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
     if (unclaimed || (heldHere && !desiredState)) {
-      found.accept(
+      found.unless(
+          ownershipDeleted(
+              group,
+              o ->
+                  o.epoch() == claimed(change).epoch()
+                      && !(o.owner() instanceof Owner.Unclaimed)
+                      && (desiredState || !o.owner().isAt(new ClusterId(site)))),
           "FencingComesFirst",
           change.author().who()
               + " stopped "
@@ -290,7 +309,10 @@ final class WriteRules {
             && under.filter(c -> c.epoch() < epoch(group.get())).isPresent();
     boolean open = truth.heldAt(group.get(), site) && !truth.isLeftBehind(group.get(), vm);
     if (!open && !closing && !leftAndAlone(site, group.get(), change.key().namespace(), vm)) {
-      found.accept(
+      found.unless(
+          ownershipDeleted(
+              group.get(),
+              o -> o.owner().isAt(new ClusterId(site)) && !o.notRecovered().contains(vm)),
           "SingleWriter",
           change.author().who()
               + " unfenced "
@@ -307,7 +329,7 @@ final class WriteRules {
 
   /** Whether the VM has left the group, and can start at no more than one site. */
   private boolean leftAndAlone(String site, Group group, String namespace, String vm) {
-    String other = site.equals(World.EAST) ? World.WEST : World.EAST;
+    String other = World.otherThan(site);
     boolean isOffThere =
         world.at(other).get(ResourceKind.VIRTUAL_MACHINE, namespace, vm).isEmpty()
             || world
@@ -337,10 +359,14 @@ final class WriteRules {
   /** Fencing the source cancels the effect of earlier user actions. */
   private void closed(Change change) {
     Stored now = change.now();
-    if (now == null && change.author().human()) {
+    Stored before = change.before();
+    if (now == null && before != null && change.author().human()) {
       truth
           .groupOwned(change.key().namespace(), change.key().name())
-          .ifPresent(recordsDeleted::add);
+          .ifPresent(
+              group ->
+                  deletions.add(
+                      new Deletion(group, StoredState.read(before), this.now.getAsLong())));
     }
     if (now != null) {
       Ownership is = StoredState.read(now);

@@ -51,6 +51,7 @@ public final class DrbdResource {
   boolean relays;
 
   private long generations;
+  private long lastWriteBeforeCrash;
   private String olderStart = "";
 
   DrbdResource(
@@ -128,7 +129,15 @@ public final class DrbdResource {
     return writes.last();
   }
 
-  /** When that write was acknowledged, in microseconds. */
+  /** Whether the last write had not left its node when that crashed, and a resync has undone it. */
+  public boolean hasLostLastWriteInCrash() {
+    return options.asynchronous()
+        && lastWriteBeforeCrash == acknowledged()
+        && replicas.stream().noneMatch(Replica::complete)
+        && headAt(World.EAST) == headAt(World.WEST);
+  }
+
+  /** When a write was acknowledged, in microseconds. */
   public long writtenAt(long write) {
     return writes.timeOf(write);
   }
@@ -403,6 +412,9 @@ public final class DrbdResource {
 
   void switchTo(Replica replica, boolean on) {
     boolean writerLost = replica.primary && !on;
+    if (writerLost) {
+      lastWriteBeforeCrash = replica.content;
+    }
     replica.links.forEach(link -> link.back().remember());
     replica.up = on;
     if (!on) {

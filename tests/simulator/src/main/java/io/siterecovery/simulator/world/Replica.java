@@ -154,6 +154,10 @@ public final class Replica {
     return to(peer).connected() && to(peer).established();
   }
 
+  public boolean isCutOffFromItsSite() {
+    return nearCut;
+  }
+
   public boolean isOpen() {
     return open;
   }

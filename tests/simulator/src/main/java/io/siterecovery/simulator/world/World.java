@@ -116,6 +116,10 @@ public final class World {
     return one.equals(other) || !replicationCut;
   }
 
+  public static String otherThan(String site) {
+    return site.equals(EAST) ? WEST : EAST;
+  }
+
   public ThirdSite thirdSite() {
     return thirdSite;
   }

@@ -1,0 +1,36 @@
+package io.siterecovery.simulator.oracle;
+
+import java.util.Locale;
+
+/**
+ * A situation in which the product is known not to keep an invariant. {@link Excuses} recognizes
+ * them. Users can meet each one, so each has a section in {@code docs/reference/limits.md}.
+ */
+public enum Excuse {
+  WAITS_TO_JOIN("A VM is not fenced until it has joined its group"),
+  ADDED_AFTER_FENCING("A VM that you add during a failover stays behind"),
+  TOKEN_MISSING("A VM without its fencing token is not recovered"),
+  SURVIVORS_CUT_OFF("The surviving site's nodes are cut off from each other"),
+  WRITE_LOST_IN_CRASH("A crash can lose writes under protocol A"),
+  OWNERSHIP_DELETED("Deleting a GroupOwnership can start a VM twice"),
+  POWER_CONTESTED("Another tool keeps stopping a VM"),
+  DEPENDENCY_DELETED("The boot order depends on the other VMs"),
+  DEPENDENCY_STOPPING("The boot order depends on the other VMs"),
+  LOCKED_AFTER_DRY_RUN("A dry run reserves nothing");
+
+  private final String heading;
+
+  Excuse(String heading) {
+    this.heading = heading;
+  }
+
+  /** The heading of its section. */
+  public String heading() {
+    return heading;
+  }
+
+  /** Its name among the results of a schedule. */
+  public String label() {
+    return "excused: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+}

@@ -1,0 +1,147 @@
+package io.siterecovery.simulator.oracle;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.world.DrbdResource;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.Replica;
+import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Recognizes the situations that excuse a violation for one VM or disk.
+ *
+ * <p>Each needs a cause in the model: a fault, or something that a user did. What the control plane
+ * has written is never enough, because a bug could write the same. It can only narrow an excuse, as
+ * when the status must report the situation.
+ */
+record Excuses(World world, StoredState truth) {
+
+  /** The product starts a VM again this often before it gives up. */
+  private static final int RESTARTS = 3;
+
+  static Optional<Excuse> when(boolean holds, Excuse excuse) {
+    return holds ? Optional.of(excuse) : Optional.empty();
+  }
+
+  /** A user started or listed a VM where no fence had it, and the group calls it unprotected. */
+  Optional<Excuse> waitsToJoin(Group group, Machine machine, String standby) {
+    boolean isCaused =
+        truth.users().hasUnlisted(machine) || truth.users().hasStarted(machine, standby);
+    boolean isReported =
+        statuses(group)
+            .anyMatch(
+                status ->
+                    status.path("unprotected").findValuesAsText("name").contains(machine.name()));
+    return when(isCaused && isOnAndUnfenced(machine, standby) && isReported, Excuse.WAITS_TO_JOIN);
+  }
+
+  /**
+   * A user listed the VM after its group had begun to leave, so it was not synced or not stopped.
+   */
+  Optional<Excuse> addedAfterFencing(Machine machine, String target) {
+    boolean isSynced =
+        vm(machine, target).isPresent()
+            && machine.claims().stream()
+                .allMatch(
+                    pvc ->
+                        world
+                            .at(target)
+                            .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), pvc)
+                            .isPresent());
+    return when(
+        truth.users().wasUnlistedAtFailover(machine)
+            && (!isSynced || isOnAndUnfenced(machine, World.otherThan(target))),
+        Excuse.ADDED_AFTER_FENCING);
+  }
+
+  /**
+   * The copy has no token, and the source still shows a guest that has died with its node. The
+   * control plane cannot tell this VM from one that joined after the failover had verified the
+   * source.
+   */
+  Optional<Excuse> tokenMissing(Machine machine, String target) {
+    boolean hasNoToken =
+        vm(machine, target).filter(vm -> vm.annotation(ApiGroups.CLAIM).isEmpty()).isPresent();
+    boolean looksAlive =
+        world
+            .at(World.otherThan(target))
+            .get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, machine.namespace(), machine.name())
+            .isPresent();
+    return when(
+        truth.users().hasUnmarked(machine) && hasNoToken && looksAlive, Excuse.TOKEN_MISSING);
+  }
+
+  /**
+   * A node with the target's newest data cannot reach the other nodes there. A node with older data
+   * is no excuse, because the others must do without it.
+   */
+  Optional<Excuse> survivorsCutOff(Machine machine, String target) {
+    return when(
+        machine.claims().stream().anyMatch(pvc -> isNewestCutOff(world.disk(machine, pvc), target)),
+        Excuse.SURVIVORS_CUT_OFF);
+  }
+
+  private static boolean isNewestCutOff(DrbdResource disk, String site) {
+    List<Replica> running =
+        disk.replicas().stream().filter(r -> r.site().equals(site) && r.isUp()).toList();
+    return running.size() > 1
+        && running.stream()
+            .filter(Replica::isCutOffFromItsSite)
+            .anyMatch(cut -> running.stream().allMatch(r -> r.content() <= cut.content()));
+  }
+
+  Optional<Excuse> writeLostInCrash(DrbdResource disk) {
+    return when(disk.hasLostLastWriteInCrash(), Excuse.WRITE_LOST_IN_CRASH);
+  }
+
+  /** Users have switched the VM more often than the product switches it back, and it says so. */
+  Optional<Excuse> powerContested(Group group, Machine machine, String site) {
+    boolean isReported =
+        statuses(group)
+            .flatMap(status -> status.path("findings").valueStream())
+            .anyMatch(
+                finding ->
+                    finding.path("reason").asText().equals("PowerContested")
+                        && finding.path("details").toString().contains(machine.name()));
+    return when(
+        truth.users().switches(machine, site) > RESTARTS && isReported, Excuse.POWER_CONTESTED);
+  }
+
+  Optional<Excuse> dependencyDeleted(Machine dependency, String site) {
+    return when(
+        truth.users().hasUnmarked(dependency) && vm(dependency, site).isEmpty(),
+        Excuse.DEPENDENCY_DELETED);
+  }
+
+  /** A VM that must start first still has a guest that takes minutes to shut down. */
+  Optional<Excuse> dependencyStopping(Group group, Machine machine) {
+    return when(
+        group.machines().stream()
+            .filter(machine::comesAfter)
+            .flatMap(world::guests)
+            .anyMatch(guest -> guest.isStubborn() && !guest.isOff()),
+        Excuse.DEPENDENCY_STOPPING);
+  }
+
+  private boolean isOnAndUnfenced(Machine machine, String site) {
+    return vm(machine, site).filter(vm -> !WriteRules.halted(vm)).isPresent()
+        && !truth.listed(site, machine.namespace(), machine.name());
+  }
+
+  private Optional<Stored> vm(Machine machine, String site) {
+    return world
+        .at(site)
+        .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+        .filter(vm -> !vm.deleting());
+  }
+
+  private Stream<JsonNode> statuses(Group group) {
+    return truth.definitions(group).stream().map(object -> object.at("status"));
+  }
+}
