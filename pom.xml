@@ -64,13 +64,16 @@
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.30.0</google-java-format.version>
 
-    <!-- The tests of `mvn verify`, as JUnit tag expressions. tests/README.md describes the tags. -->
-    <any.shard>shard-1 | shard-2 | shard-3 | shard-4 | shard-5</any.shard>
+    <!-- The tests of `mvn verify`, as JUnit tag expressions. docs/internals/testing.md describes the tags. -->
     <unit.tests>none()</unit.tests>
-    <integration.tests>essential &amp; !campaign &amp; !(${any.shard})</integration.tests>
+    <integration.tests>essential &amp; !campaign</integration.tests>
+    <!-- Test processes of one module. Each runs services of its own, and needs a core. -->
+    <test.forks>2</test.forks>
     <skipTests>false</skipTests>
     <!-- JaCoCo's agent, in the profile "coverage". -->
     <coverage.agent/>
+    <!-- The packages of the JDK that a module's unit tests need opened. -->
+    <test.opens/>
     <!-- The class output directory. -Plint uses a separate one. -->
     <output.folder>target</output.folder>
     <!-- Tests start about a hundred JVMs, which load only classes compiled by javac. -->
@@ -194,7 +197,7 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <argLine>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
+            <argLine>${test.opens} -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dkeystore.pkcs12.keyPbeIterationCount=1 ${quick.start} ${huge.pages} @{coverage.agent}</argLine>
             <groups>${unit.tests}</groups>
             <!-- The default also matches Test*, and so integration tests such as TestFailoverE2E. -->
             <includes><include>**/*Test.java</include></includes>
@@ -272,6 +275,26 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Failsafe keeps this file if it runs no test, and would report the failures of an earlier build. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>remove-summary</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/failsafe-reports</directory>
+                  <includes><include>failsafe-summary.xml</include></includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
@@ -282,39 +305,16 @@
   </build>
 
   <profiles>
-    <!-- -Dshard=N: the tests of one CI build. A test that has no shard runs in every build. -->
+    <!-- -Dtags=EXPRESSION: the tests of one stage of .ci/run. -->
     <profile>
-      <id>shard</id>
-      <activation><property><name>shard</name></property></activation>
+      <id>tags</id>
+      <activation><property><name>tags</name></property></activation>
       <properties>
-        <unit.tests>!campaign &amp; (shard-${shard} | !(${any.shard}))</unit.tests>
+        <unit.tests>!campaign &amp; (${tags})</unit.tests>
         <integration.tests>${unit.tests}</integration.tests>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>shard</id>
-                <inherited>false</inherited>
-                <goals><goal>enforce</goal></goals>
-                <configuration>
-                  <rules>
-                    <requireProperty>
-                      <property>shard</property>
-                      <regex>[1-5]</regex>
-                      <regexMessage>-Dshard must be 1, 2, 3, 4 or 5. To run all shards, use -Pfull.</regexMessage>
-                    </requireProperty>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
-    <!-- All shards. -->
+    <!-- All tests except the campaigns. -->
     <profile>
       <id>full</id>
       <properties>
@@ -322,7 +322,7 @@
         <integration.tests>${unit.tests}</integration.tests>
       </properties>
     </profile>
-    <!-- -Dtest=NAME runs only that test, whatever its module, kind and shard. -->
+    <!-- -Dtest=NAME runs only that test, whatever its module, kind and suite. -->
     <profile>
       <id>named</id>
       <activation><property><name>test</name></property></activation>

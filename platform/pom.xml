@@ -32,7 +32,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <!-- These tests mostly wait, and all other modules wait for them. -->
-        <configuration><forkCount>2</forkCount></configuration>
+        <configuration><forkCount>${test.forks}</forkCount></configuration>
       </plugin>
     </plugins>
   </build>

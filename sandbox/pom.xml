@@ -32,7 +32,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- These tests mostly wait, and share no state. -->
-          <forkCount>4</forkCount>
+          <forkCount>${test.forks}</forkCount>
         </configuration>
       </plugin>
       <plugin>

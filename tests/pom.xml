@@ -30,8 +30,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Two suites of end-to-end tests, and the integration tests. Each waits for a third of its time. -->
-          <forkCount>3</forkCount>
+          <forkCount>${test.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
           <!-- Only unit tests use ArchUnit. Its engine logs before the output is redirected. -->
           <classpathDependencyExcludes>
@@ -54,27 +53,6 @@
               <forkCount>1</forkCount>
               <includes combine.self="override"><include>**/*IT.java</include></includes>
               <groups>exclusive &amp; (${integration.tests})</groups>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Failsafe adds the second execution's results to this file. If the first one runs no test,
-           the file would still have the failures of an earlier build. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.5.0</version>
-        <executions>
-          <execution>
-            <id>remove-summary</id>
-            <phase>pre-integration-test</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>rm</executable>
-              <arguments>
-                <argument>-f</argument>
-                <argument>${project.build.directory}/failsafe-reports/failsafe-summary.xml</argument>
-              </arguments>
             </configuration>
           </execution>
         </executions>

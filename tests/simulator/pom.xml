@@ -8,6 +8,7 @@
   <properties>
     <!-- The schedules take minutes, and the archive that other tests build meanwhile needs this module's jar. -->
     <schedules.phase>integration-test</schedules.phase>
+    <test.opens>--add-opens=java.base/java.lang=ALL-UNNAMED</test.opens>
   </properties>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId></dependency>

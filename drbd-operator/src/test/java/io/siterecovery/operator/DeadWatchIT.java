@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An API server that loses power closes no connection. */
-@Tag("shard-3")
+@Tag("drbd-operator")
 class DeadWatchIT {
   private static final String WEBSOCKET_GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads a kubelet's directory with the real programs. */
 @EnabledOnOs(OS.LINUX)
-@Tag("shard-3")
+@Tag("drbd-operator")
 class NodeReaderIT {
 
   private final LocalCommands local = new LocalCommands(Duration.ofMinutes(1));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes of groups: which token goes to which cluster, and what an edit may overwrite. */
-@Tag("shard-2")
+@Tag("console")
 class ObjectRoutesIT {
 
   private static final String GROUPS = "/api/deployments/prod/objects/protectiongroups";

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed call to the issuer names its cause, and the setting to check. */
-@Tag("shard-2")
+@Tag("console")
 class OidcFailuresIT {
 
   private final Vertx vertx = Vertx.vertx();

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logs in at a running issuer, the only one that the stand-in for the quorum cluster trusts. */
-@Tag("shard-2")
+@Tag("console")
 class OidcLoginIT {
 
   private static final String CLIENT = "site-manager";

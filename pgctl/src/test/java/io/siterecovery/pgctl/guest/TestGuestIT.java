@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the fill script with a real shell, and the guest in QEMU with KubeVirt's machine type. */
-@Tag("shard-4")
+@Tag("deployment-verify")
 class TestGuestIT {
 
   private static final int DEADLINE_SECONDS = 120;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("shard-3")
+@Tag("onboarding")
 class ServedCertificateTest {
 
   private static final char[] PASSWORD = "changeit".toCharArray();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Single calls to an API server. */
-@Tag("shard-3")
+@Tag("watchers")
 class KubernetesClusterTest extends ClusterScene {
 
   @Test

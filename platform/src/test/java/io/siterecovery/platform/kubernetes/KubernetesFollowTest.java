@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lists and watches of a kind, and their effects on a follower. */
-@Tag("shard-3")
+@Tag("watchers")
 class KubernetesFollowTest extends ClusterScene {
 
   private static final Duration A_MOMENT = Duration.ofMillis(2);

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sockets, deadlines and limits, against an HTTP/2 server with 100 streams a connection. */
-@Tag("shard-3")
+@Tag("watchers")
 class TransportTest {
 
   private static final Duration SHORT = Duration.ofSeconds(1);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(VertxExtension.class)
-@Tag("shard-3")
+@Tag("takeover")
 class TenantSupervisorTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(VertxExtension.class)
-@Tag("shard-3")
+@Tag("takeover")
 class TenantVerticleTest {
 
   private static final Duration DEADLINE = Duration.ofSeconds(10);

@@ -71,7 +71,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Node agents run requests from a real broker on the sandbox's DRBD, with the rights of their pods.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("shard-1")
+@Tag("agent")
 class DrbdActionsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("shard-1")
+@Tag("agent")
 class DrbdAgentIT {
 
   private static final String SITE = "0123456789ab";

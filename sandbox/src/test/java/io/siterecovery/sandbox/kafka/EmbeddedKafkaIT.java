@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("shard-1")
+@Tag("kafka")
 class EmbeddedKafkaIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes the records of agents whose Nodes were deleted. */
-@Tag("shard-1")
+@Tag("agent")
 class GoneNodesIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

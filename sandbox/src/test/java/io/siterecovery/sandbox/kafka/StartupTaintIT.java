@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the start-up taint with an agent and its cluster's API server. */
-@Tag("shard-1")
+@Tag("agent")
 class StartupTaintIT {
 
   private static final String NOT_READY = "siterecovery.trilio.io/not-ready";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 /** Checks the lab itself, and above all that its oracle finds a loss. It needs the user's files. */
 @EnabledIfEnvironmentVariable(named = "SITE_RECOVERY_LAB_FILES", matches = ".+")
 @Timeout(600)
-@Tag("shard-4")
+@Tag("scenarios")
 class LabIT {
 
   private static final List<String> ALL = List.of("a", "b", "c");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plays QEMU's side of the cables. */
-@Tag("shard-4")
+@Tag("scenarios")
 class NetworkIT {
 
   private static final String EVERYONE = "ff:ff:ff:ff:ff:ff";

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The DRBD Operator with the rights of its manifests, while this test writes the specs as the
  * control plane does. With {@code SITE_RECOVERY_LAB_FILES} it runs on real DRBD.
  */
-@Tag("shard-4")
+@Tag("drbd-operator")
 class DrbdOperatorIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("wait.seconds", 300));

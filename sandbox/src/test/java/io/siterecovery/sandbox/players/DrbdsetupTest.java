@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the stand-in like the agent, as a process with pipes. */
-@Tag("shard-4")
+@Tag("sandbox")
 class DrbdsetupTest {
 
   private static final String STAMP =

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * Compares the simulated lines with those of real kernels: each kind of line has the same keys in
  * the same order.
  */
-@Tag("shard-2")
+@Tag("sandbox")
 class GenuineLinesTest {
 
   private static final Path TRANSCRIPTS = Path.of("../drbd-agent/src/test/resources/transcripts");

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Repeats what was done to real KubeVirt, and compares the sandbox with the recordings. */
-@Tag("shard-4")
+@Tag("sandbox")
 class RecordedKubeVirtIT {
 
   private static final Path RECORDINGS = Path.of("src/test/resources/kubevirt");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("shard-4")
+@Tag("sandbox")
 class WorkloadPlayersIT {
 
   private static final Options SYNC = new Options(Protocol.C, Quorum.OFF);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests our CRDs with the real kubectl. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("shard-4")
+@Tag("resources")
 class CustomResourcesIT {
 
   private static final Path MODEL = Path.of("../resource-model");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("shard-2")
+@Tag("quickstart")
 class ServiceProcessTest {
 
   private static final Duration SOON = Duration.ofSeconds(60);

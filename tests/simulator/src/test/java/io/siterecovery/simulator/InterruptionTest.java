@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * write, ends after it, or gets no answer. Then the same instance or another one continues. The
  * result must be the same as without the interruption.
  */
-@Tag("shard-2")
+@Tag("takeover")
 class InterruptionTest {
 
   /**

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A control plane that is minutes behind recovers a lost site later, and no worse. */
-@Tag("shard-3")
+@Tag("site-loss")
 class LaggingRecoveryTest {
   @ParameterizedTest
   @CsvSource({"AGENTS, Loss", "AGENTS, Closing", "ROUTED_REPORTS, Request"})

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The layouts of deploy/linstor and of the DRBD Operator. */
-@Tag("shard-3")
+@Tag("rescues")
 class LayoutsTest {
 
   private static final int BATCH = 4;

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Proves that the simulation finds bugs: schedules must break a rule for each planted bug. */
-@Tag("shard-3")
+@Tag("planted-bugs")
 class MutantsTest {
 
   private static final int MAX = 10_000;

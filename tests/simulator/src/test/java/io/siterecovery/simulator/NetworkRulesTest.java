@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Groups with selectors, included resources, mapped networks and DNS names keep their invariants.
  */
-@Tag("shard-3")
+@Tag("networks")
 class NetworkRulesTest {
   /** The rule that must detect a mutant, by the first word of its name. */
   private static final Map<String, String> RULES =

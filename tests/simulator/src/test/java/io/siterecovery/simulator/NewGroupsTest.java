@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Limits the writes for new groups, because each write costs CPU time on both sides. */
-@Tag("shard-4")
+@Tag("groups")
 class NewGroupsTest {
 
   private static final int GROUPS = 40;

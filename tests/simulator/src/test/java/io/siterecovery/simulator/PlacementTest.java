@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The writes that make VMs prefer their replicas break no invariant. */
-@Tag("shard-3")
+@Tag("placement")
 class PlacementTest {
 
   private static final int SCHEDULES = 25;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Recovery runs keep their invariants, and end the same way, whichever write is interrupted. */
-@Tag("shard-4")
+@Tag("plans")
 class PlanRulesTest {
   /** The rule that must detect a mutant, by the first word of its name. */
   private static final Map<String, String> RULES =

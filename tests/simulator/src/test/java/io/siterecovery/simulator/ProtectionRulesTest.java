@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Protects and unprotects a writing VM under faults. No acknowledged write may be lost. */
-@Tag("shard-4")
+@Tag("drbd-operator")
 class ProtectionRulesTest {
 
   @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Schedules with faults that change the protected objects or the control plane's records of them.
  */
-@Tag("shard-2")
+@Tag("safety")
 class RareFaultsTest {
 
   private static final int SCHEDULES = 50;

@@ -11,12 +11,13 @@ import org.junit.jupiter.api.Test;
  * Schedules that permanently lose a site or one host, combined with other faults. Every recoverable
  * VM must run at the other site, and no VM may run twice or on stale data.
  */
-@Tag("critical")
+@Tag("rescues")
 class RescuesTest {
 
   private static final Set<FaultKind> FAULTS = FaultKind.ofRescues();
 
   @Test
+  @Tag("critical")
   void all_runs_that_can_in_100_schedules() {
     run(100);
   }
@@ -28,13 +29,11 @@ class RescuesTest {
   }
 
   @Test
-  @Tag("shard-5")
   void all_faults_of_rescues_and_of_the_control_plane_in_300_schedules() {
     run(300, FaultKind.mixed());
   }
 
   @Test
-  @Tag("shard-1")
   void every_fault_in_100_schedules() {
     run(100, FaultKind.all());
   }
@@ -58,24 +57,22 @@ class RescuesTest {
   }
 
   @Test
+  @Tag("critical")
   void a_site_that_returns_before_the_control_plane_starts_nothing() {
     run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.RETURNS));
   }
 
   @Test
-  @Tag("shard-1")
   void a_member_of_another_namespace_keeps_no_group_down() {
     run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.NAMESPACES));
   }
 
   @Test
-  @Tag("shard-1")
   void a_group_reports_that_one_of_its_pvcs_is_being_deleted() {
     run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.CLAIMS));
   }
 
   @Test
-  @Tag("shard-1")
   void a_host_that_was_cut_off_before_neither_starts_old_data_nor_blocks_the_others() {
     run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.CABLES, FaultKind.HOSTS));
   }

@@ -13,7 +13,7 @@ class SampleTest {
   }
 
   @Test
-  @Tag("shard-2")
+  @Tag("safety")
   void no_invariant_breaks_in_200_schedules() {
     run(200);
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * the situation. Any change to the control plane's calls changes what a seed does, so a test goes
  * on to the next seeds until one reaches the situation, and fails if none does.
  */
-@Tag("shard-4")
+@Tag("safety")
 class SimulationSeedsTest {
 
   private static final int MAX_SEEDS = 200;

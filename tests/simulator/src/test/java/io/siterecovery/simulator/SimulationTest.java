@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs thousands of schedules, none of which may break an invariant. */
-@Tag("shard-2")
+@Tag("safety")
 class SimulationTest {
 
   private static final Set<FaultKind> ALL = FaultKind.usual();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Schedules in which DRBD taints nodes. A taint must not be removed while another group needs it.
  */
-@Tag("shard-2")
+@Tag("placement")
 class TaintSchedulesTest {
 
   private static final int SCHEDULES = 50;

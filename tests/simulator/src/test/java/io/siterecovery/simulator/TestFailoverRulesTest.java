@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Interrupts test failovers at each call, with and without faults of LINSTOR. Production must take
  * writes again soon, and no copy may reach it.
  */
-@Tag("shard-4")
+@Tag("test-failover")
 class TestFailoverRulesTest {
 
   @ParameterizedTest

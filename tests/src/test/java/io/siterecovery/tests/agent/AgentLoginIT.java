@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The agent's login to Kafka, with the credential in files as a mounted Secret has it. */
-@Tag("shard-4")
+@Tag("agent")
 class AgentLoginIT {
 
   private static final String SITE = "0123456789ab";

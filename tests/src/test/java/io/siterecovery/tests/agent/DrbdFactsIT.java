@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Replays measured behaviour of DRBD, and checks the state that the failover decisions get from the
  * agents.
  */
-@Tag("shard-4")
+@Tag("agent")
 class DrbdFactsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Kills agent, child process and broker in turn. All reports that count afterwards must be true.
  */
-@Tag("shard-4")
+@Tag("agent")
 class KilledIT {
 
   private static final String SITE = "0123456789ab";

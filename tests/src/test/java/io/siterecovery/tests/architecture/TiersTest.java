@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,18 +22,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Checks the tags by which a build selects its tests. tests/README.md describes them. */
+/** Checks the tags by which a build selects its tests. docs/internals/testing.md describes them. */
 class TiersTest {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Pattern TAG = Pattern.compile("(?m)^ *@Tag\\(\"(.*)\"\\)");
   private static final Pattern CLASS_TAG =
       Pattern.compile("(?m)^@(Tag\\((?!\"exclusive\")|Suite\\b)");
-  private static final List<String> SHARDS =
-      List.of("shard-1", "shard-2", "shard-3", "shard-4", "shard-5");
-  private static final List<String> TAGS =
-      Stream.concat(Stream.of("essential", "critical", "campaign", "exclusive"), SHARDS.stream())
-          .toList();
+  private static final List<String> TIERS =
+      List.of("essential", "critical", "campaign", "exclusive");
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -39,32 +41,62 @@ class TiersTest {
     "a returning site, failover.ReturningSiteE2E, a_site_that_returns_without_agents",
     "a paused instance, failover.PausedInstanceE2E, while_it_stops_the_source",
     "the upgrade from the last release, failover.ReleasedWorldE2E, is_taken_over_as_it_is",
-    "the documented installation, install.InstallationIT, from_the_images|with_helm|after_the_end_a_backup"
+    "the documented installation, install.InstallationIT, from_the_images",
+    "a restore, failover.RestoreE2E, a_restored_vm_fails_over",
+    "the recovery of a node, failover.OutOfServiceE2E, node_recover",
+    "the loss of Kafka, failover.KafkaLossE2E, kafka_starts_empty"
   })
-  void every_build_tests(String risk, String className, String methodPrefixes) throws Exception {
+  void every_build_tests(String risk, String className, String methodPrefix) throws Exception {
     Class<?> type =
         Class.forName("io.siterecovery.tests." + className, false, getClass().getClassLoader());
     List<Method> methods =
         Stream.of(type.getDeclaredMethods())
-            .filter(method -> method.getName().matches("(" + methodPrefixes + ").*"))
+            .filter(method -> method.getName().startsWith(methodPrefix))
             .toList();
 
-    assertThat(tags(type)).as(risk).contains("critical").isSubsetOf("critical", "exclusive");
-    for (String shard : SHARDS) {
-      assertThat(methods)
-          .as("%s in %s", risk, shard)
-          .map(TiersTest::tags)
-          .anyMatch(tags -> tags.isEmpty() || (tags.contains(shard) && !tags.contains("campaign")));
-    }
+    assertThat(methods)
+        .as(risk)
+        .isNotEmpty()
+        .allSatisfy(
+            method ->
+                assertThat(Stream.concat(tags(type).stream(), tags(method).stream()))
+                    .contains("critical")
+                    .doesNotContain("campaign"));
   }
 
   @Test
-  void every_tag_is_one_that_the_build_knows() throws IOException {
+  void every_tag_is_a_tier_or_a_suite_and_every_suite_has_tests() throws IOException {
+    Set<String> used = new TreeSet<>();
     for (Path source : sources("Test", "IT", "E2E")) {
-      assertThat(TAG.matcher(Files.readString(source)).results().map(tag -> tag.group(1)))
-          .as("the tags in %s", ROOT.relativize(source))
-          .isSubsetOf(TAGS);
+      TAG.matcher(Files.readString(source)).results().forEach(tag -> used.add(tag.group(1)));
     }
+    used.removeAll(TIERS);
+
+    assertThat(used)
+        .as("the tags that .ci/suites must list")
+        .containsExactlyInAnyOrderElementsOf(suites());
+  }
+
+  @Test
+  void every_class_of_the_product_selects_a_suite_and_every_path_exists() throws IOException {
+    List<String> files = files();
+    List<Pattern> paths =
+        Files.readAllLines(ROOT.resolve(".ci/suites")).stream()
+            .filter(line -> line.startsWith(" "))
+            .flatMap(line -> Stream.of(line.strip().split(" +")))
+            .distinct()
+            .map(glob -> Pattern.compile(glob.replace(".", "\\.").replace("*", ".*")))
+            .toList();
+
+    assertThat(paths.stream().filter(path -> files.stream().noneMatch(path.asMatchPredicate())))
+        .as("paths in .ci/suites that match no file")
+        .isEmpty();
+    assertThat(
+            files.stream()
+                .filter(file -> file.matches("(?!tests/|sandbox/).*/src/main/.*/[A-Z]\\w*\\.java"))
+                .filter(file -> paths.stream().noneMatch(path -> path.matcher(file).matches())))
+        .as("classes that need a path in .ci/suites")
+        .isEmpty();
   }
 
   @Test
@@ -78,7 +110,7 @@ class TiersTest {
     }
 
     assertThat(all).hasSizeGreaterThan(100);
-    assertThat(untagged).as("classes that need a @Tag; see tests/README.md").isEmpty();
+    assertThat(untagged).as("classes that need a @Tag; see docs/internals/testing.md").isEmpty();
   }
 
   private static List<String> tags(AnnotatedElement element) {
@@ -87,26 +119,37 @@ class TiersTest {
         .toList();
   }
 
-  /** Reads the modules' source folders only, because other tests are writing to {@code target}. */
-  private static List<Path> sources(String... suffixes) throws IOException {
-    List<Path> found = new ArrayList<>();
-    for (Path folder : testFolders()) {
-      try (Stream<Path> files = Files.walk(folder)) {
-        files
-            .filter(
-                file -> Stream.of(suffixes).anyMatch(s -> file.toString().endsWith(s + ".java")))
-            .forEach(found::add);
-      }
-    }
-    return found;
+  static List<String> suites() throws IOException {
+    return Files.readAllLines(ROOT.resolve(".ci/suites")).stream()
+        .filter(line -> line.matches("[a-z-]+ [0-9]+"))
+        .map(line -> line.substring(0, line.indexOf(' ')))
+        .toList();
   }
 
-  private static List<Path> testFolders() throws IOException {
-    return Pattern.compile("<module>(.*)</module>")
-        .matcher(Files.readString(ROOT.resolve("pom.xml")))
-        .results()
-        .map(module -> ROOT.resolve(module.group(1)).resolve("src/test/java"))
-        .filter(Files::isDirectory)
-        .toList();
+  private static List<Path> sources(String... suffixes) throws IOException {
+    String test = ".*/src/test/java/.*(%s)\\.java".formatted(String.join("|", suffixes));
+    return files().stream().filter(file -> file.matches(test)).map(ROOT::resolve).toList();
+  }
+
+  /** Does not enter {@code target}, because other tests are writing there. */
+  private static List<String> files() throws IOException {
+    List<String> found = new ArrayList<>();
+    Files.walkFileTree(
+        ROOT,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+            return ROOT.relativize(folder).toString().matches("\\..*|(.*/)?(target|node_modules)")
+                ? FileVisitResult.SKIP_SUBTREE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            found.add(ROOT.relativize(file).toString());
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return found;
   }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * primary site.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("shard-5")
+@Tag("quickstart")
 class RealKubernetesIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The embedded API server passes every row, and its README lists all rows. */
-@Tag("shard-1")
+@Tag("sandbox")
 class ConformanceIT {
   private static final String BEGIN = "<!-- conformance rows -->\n";
   private static final String END = "<!-- end of conformance rows -->";

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Features of the embedded server that real API servers do not have. */
-@Tag("shard-1")
+@Tag("sandbox")
 class EmbeddedServerIT {
   private static final int WATCHES = 300;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * shows it on a real one, with the policy that prevents and detects it, and that the sandbox
  * agrees.
  */
-@Tag("shard-1")
+@Tag("failover")
 class FenceCacheIT {
   private static final String ADMISSION = "/apis/admissionregistration.k8s.io/v1/";
   private static final String MAPS = "/api/v1/namespaces/default/configmaps";

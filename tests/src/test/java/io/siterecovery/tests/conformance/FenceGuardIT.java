@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only Site Recovery removes the list of fenced VMs, however it is deleted. */
-@Tag("shard-1")
+@Tag("failover")
 class FenceGuardIT {
 
   private static final String NAMESPACE = "/api/v1/namespaces/production";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** fabric8 as the product uses it: HTTP/2 watches through the JDK client. */
-@Tag("shard-1")
+@Tag("watchers")
 class InformerIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

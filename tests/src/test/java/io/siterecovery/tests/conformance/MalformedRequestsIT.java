@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Malformed requests get a 4xx with a Status. They never cause a 500, a hang or a change. */
-@Tag("shard-1")
+@Tag("sandbox")
 class MalformedRequestsIT {
   private static final int REQUESTS = 10_000;
   private static final int CLIENTS = 8;

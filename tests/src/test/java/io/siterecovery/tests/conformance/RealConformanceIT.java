@@ -10,7 +10,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A kube-apiserver passes the rows, too. So they describe Kubernetes, and not only the sandbox. */
-@Tag("shard-1")
+@Tag("sandbox")
 class RealConformanceIT {
 
   /** Needs an etcd that can be asked for progress, and conda-forge has none that new. */

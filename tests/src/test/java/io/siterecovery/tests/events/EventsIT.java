@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/events} as a process, with a real broker and a real kubectl. */
-@Tag("shard-4")
+@Tag("kafka")
 class EventsIT {
 
   private record Ended(int code, String out, String error) {}

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Mistakes and oddities of ordinary days, none of which Site Recovery may make worse. */
-@Tag("shard-3")
+@Tag("groups")
 class AccidentsE2E {
   private static final String NAMESPACE = "production";
   private static final DiskLayout LAYOUT = DiskLayout.parse("two-at-dr");

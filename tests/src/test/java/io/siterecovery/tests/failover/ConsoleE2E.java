@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the life cycle of a deployment in Chromium against the quickstart, with axe on each view.
  */
-@Tag("shard-2")
+@Tag("console")
 class ConsoleE2E {
 
   private static final Path HOME = Path.of("..").toAbsolutePath().normalize();

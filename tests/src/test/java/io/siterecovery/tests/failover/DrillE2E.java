@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tutorial and the example plan, as printed, on the real quickstart. */
-@Tag("shard-5")
+@Tag("quickstart")
 class DrillE2E {
 
   @TempDir Path dir;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Emergency failovers: a site is lost, and returns. */
-@Tag("critical")
+@Tag("site-loss")
 class EmergencyE2E {
 
   private static final String NAMESPACE = "production";
@@ -49,6 +49,7 @@ class EmergencyE2E {
       """;
 
   @Test
+  @Tag("critical")
   void without_a_quorum_it_needs_a_confirmation_and_returning_vms_are_stopped() {
     try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withoutQuorum)) {
       protect(in);
@@ -137,6 +138,7 @@ class EmergencyE2E {
   }
 
   @Test
+  @Tag("critical")
   void with_a_quorum_at_the_other_site_it_fails_over_without_confirmation_or_loss() {
     try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
       protect(in);
@@ -177,7 +179,6 @@ class EmergencyE2E {
 
   /** Waits longer than any time limit of the control plane. */
   @Test
-  @Tag("shard-1")
   void a_site_that_returns_starts_nothing_however_long_the_control_plane_is_away() {
     try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
       protect(in);

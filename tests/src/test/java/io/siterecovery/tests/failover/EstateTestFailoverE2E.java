@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * Tests a VM with a boot disk from CDI, a TPM, a local CD and a Multus network, with a LINSTOR
  * controller that wants TLS and a token. It has a world of its own, because it changes the zone.
  */
-@Tag("shard-4")
+@Tag("test-failover")
 class EstateTestFailoverE2E {
 
   private static final String NAMESPACE = "staging";

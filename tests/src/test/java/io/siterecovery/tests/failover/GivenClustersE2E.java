@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./quickstart --clusters DIR}, on API servers that have nothing installed. */
-@Tag("shard-1")
+@Tag("quickstart")
 class GivenClustersE2E {
 
   private static final Path HOME = Path.of("..").toAbsolutePath().normalize();

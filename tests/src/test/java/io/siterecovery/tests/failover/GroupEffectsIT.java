@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The writes for groups on an API server: fences, and the release of VMs. */
-@Tag("shard-1")
+@Tag("failover")
 class GroupEffectsIT {
 
   private static final String NAMESPACE = "default";

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A tool starts VMs on the source before, during and after the move. */
-@Tag("shard-3")
+@Tag("failover")
 class HostileToolE2E {
 
   private static final String MIGRATION =

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that a world with protected groups and no changes is idle. */
-@Tag("shard-3")
+@Tag("status")
 class IdleE2E {
 
   @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart().unused();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The control plane, Kafka or an API server stops during a failover, and returns. */
-@Tag("shard-2")
+@Tag("takeover")
 class InterruptionsE2E {
 
   private static final String NAMESPACE = "dr-system";

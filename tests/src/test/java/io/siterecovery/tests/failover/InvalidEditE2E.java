@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A protected group keeps its last valid definition while an edit makes its object invalid. */
-@Tag("shard-1")
+@Tag("groups")
 class InvalidEditE2E {
   private static final String GROUP = "tiebreaker-primary";
   private static final String VALID = group(CANONICAL, NAMESPACE, GROUP, GROUP);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kafka loses the users of the tenant-manager, or all data. */
-@Tag("shard-2")
+@Tag("outages")
 class KafkaLossE2E {
 
   @RegisterExtension static final SharedWorld<OnboardedWorld> WORLD = Worlds.onboarded();
@@ -55,6 +55,7 @@ class KafkaLossE2E {
   }
 
   @Test
+  @Tag("critical")
   void kafka_starts_empty_and_all_goes_on_without_a_restart() throws Exception {
     in.world.stopKafka();
     in.world.startEmptyKafka();

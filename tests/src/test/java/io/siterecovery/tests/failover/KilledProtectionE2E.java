@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Long-running faults while the DRBD Operator replicates VMs. Their guests never lose a write. */
-@Tag("shard-3")
+@Tag("drbd-operator")
 class KilledProtectionE2E {
 
   private static final int MANY = 50;

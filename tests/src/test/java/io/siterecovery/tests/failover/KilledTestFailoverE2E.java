@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Kills the control plane or LINSTOR's controller at a chosen call of a test failover. Production
  * must take writes again soon, and no copy may reach it.
  */
-@Tag("shard-4")
+@Tag("test-failover")
 class KilledTestFailoverE2E {
 
   /**

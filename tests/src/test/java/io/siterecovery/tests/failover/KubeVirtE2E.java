@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Crashes, pending start requests and instance types, as KubeVirt handles them. */
-@Tag("shard-3")
+@Tag("failover")
 class KubeVirtE2E {
 
   private static final String NAMESPACE = "default";

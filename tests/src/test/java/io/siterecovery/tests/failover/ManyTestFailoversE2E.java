@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Twenty groups are tested at once, in a world of their own. */
-@Tag("shard-4")
+@Tag("test-failover")
 class ManyTestFailoversE2E {
 
   private static final int GROUPS = 20;

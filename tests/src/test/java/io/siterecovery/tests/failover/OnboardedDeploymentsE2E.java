@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Deployments that are ordered, changed and removed while others continue. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("shard-2")
+@Tag("onboarding")
 class OnboardedDeploymentsE2E {
 
   private static final String HAS = "jsonpath={.status.namespaces}";

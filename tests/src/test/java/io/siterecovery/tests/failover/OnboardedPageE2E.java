@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The web page with the real onboarding API. {@link SiteManagerE2E} uses a stand-in. */
-@Tag("shard-2")
+@Tag("console")
 class OnboardedPageE2E {
 
   private static final String GROUP = "production/group-1";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The onboarding API as each role sees it, until the removal of a deployment. */
 @Stepwise
-@Tag("shard-2")
+@Tag("onboarding")
 class OnboardingE2E {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -8,15 +8,18 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static io.siterecovery.tests.failover.FailoverWorld.refusal;
+import static io.siterecovery.tests.failover.NetworkSetup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The node of a VM dies, and is marked out of service. */
-@Tag("shard-4")
+@Tag("nodes")
 class OutOfServiceE2E {
 
   private static final String NAMESPACE = "production";
@@ -25,17 +28,36 @@ class OutOfServiceE2E {
   private static final String TAINT = "node.kubernetes.io/out-of-service";
 
   @Test
+  @Tag("critical")
+  void node_recover_restarts_a_vm_at_its_site_once_the_user_confirms() {
+    try (FailoverWorld in =
+        new FailoverWorld(
+            (folder, home, stop, boot) ->
+                EmbeddedWorld.withLayouts(
+                    folder, home, stop, boot, Map.of(VM, DiskLayout.parse("two-at-dr"))))) {
+      String node = protectAndPowerOffNode(in);
+      PgctlPrompt pgctl = new PgctlPrompt(in.world);
+      String recover = "node recover " + node;
+      eventually(() -> pgctl.type("status").text(), "pgctl " + recover);
+      eventually(() -> pgctl.type(recover + " --yes").text(), "restart on cluster1", "--force");
+      assertThat(in.primary.field("node", node, NAMESPACE, "{.spec.taints}")).doesNotContain(TAINT);
+
+      Kubectl.Answer recovered = pgctl.type(recover + " --force");
+
+      assertThat(recovered.code()).as(recovered.text()).isZero();
+      assertThat(recovered.text()).contains("1 VM restarted on cluster1");
+      assertThat(in.primary.field("vmi", VM, NAMESPACE, "{.status.phase} {.status.nodeName}"))
+          .startsWith("Running cluster1-")
+          .doesNotContain(node);
+      assertThat(in.world.drbd().writes().lost()).isEmpty();
+      assertThat(in.world.drbd().doubleUses()).isEmpty();
+    }
+  }
+
+  @Test
   void the_taint_confirms_a_dead_source_node_instead_of_force() {
     try (FailoverWorld in = new FailoverWorld(EmbeddedWorld::withoutQuorum)) {
-      in.primary.apply(group(CANONICAL, NAMESPACE, GROUP, VM));
-      healthy(in.primary, NAMESPACE, GROUP);
-      String node =
-          await()
-              .atMost(TIMEOUT)
-              .until(
-                  () -> in.primary.field("vmi", VM, NAMESPACE, "{.status.nodeName}"),
-                  name -> !name.isEmpty());
-      in.world.powerOffNode(node);
+      String node = protectAndPowerOffNode(in);
       await()
           .atMost(TIMEOUT)
           .untilAsserted(
@@ -64,5 +86,14 @@ class OutOfServiceE2E {
 
   private static String message(String condition) {
     return "{.status.conditions[?(@.type==\"%s\")].message}".formatted(condition);
+  }
+
+  private static String protectAndPowerOffNode(FailoverWorld in) {
+    in.primary.apply(group(CANONICAL, NAMESPACE, GROUP, VM));
+    healthy(in.primary, NAMESPACE, GROUP);
+    await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM), "Running"::equals);
+    String node = in.primary.field("vmi", VM, NAMESPACE, "{.status.nodeName}");
+    in.world.powerOffNode(node);
+    return node;
   }
 }

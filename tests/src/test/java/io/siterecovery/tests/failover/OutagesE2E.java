@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each cell of the runbook's table of what keeps working while a part of the platform is down. */
-@Tag("shard-3")
+@Tag("outages")
 class OutagesE2E {
   private static final String NAMESPACE = "production";
   private static final String VM = "shop";

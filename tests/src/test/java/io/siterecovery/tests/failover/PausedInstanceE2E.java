@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * An instance is paused at one of ten moments of a failover, and another one takes over. No write
  * of the paused instance may take effect when it continues.
  */
-@Tag("critical")
+@Tag("takeover")
 class PausedInstanceE2E {
 
   private static final String NAMESPACE = "production";
@@ -83,13 +83,13 @@ class PausedInstanceE2E {
   /** The paused instance holds a decision that would be harmful once the failover has ended. */
   @ParameterizedTest
   @ValueSource(strings = {"StoppingVMs", "Granting"})
+  @Tag("critical")
   void while_it_stops_the_source_or_transfers_ownership(String step) {
     pausedAt(step);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"Closing", "Proving", "StartingVMs"})
-  @Tag("shard-1")
   void at_the_other_steps(String step) {
     pausedAt(step);
   }
@@ -102,7 +102,6 @@ class PausedInstanceE2E {
 
   /** The order waits for a site that does not answer. */
   @Test
-  @Tag("shard-1")
   void before_it_begins() {
     Move move = move(in, "at-the-check");
     KubernetesApiServer silent = in.world.apiServer(move.target());
@@ -112,7 +111,6 @@ class PausedInstanceE2E {
   }
 
   @Test
-  @Tag("shard-1")
   void while_it_is_rolled_back() {
     Move move = toDr("at-the-way-back");
     in.primary.ok("annotate", "vmi", VM, "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");
@@ -127,7 +125,6 @@ class PausedInstanceE2E {
   }
 
   @Test
-  @Tag("shard-1")
   void while_drbds_taints_are_removed() {
     Move move = toDr("at-the-taints");
     DrbdWorld drbd = in.world.drbd();
@@ -151,7 +148,6 @@ class PausedInstanceE2E {
 
   /** The failover has ended, but its lock could not be released yet. */
   @Test
-  @Tag("shard-1")
   void before_the_lock_is_released() {
     Move move = move(in, "at-the-release");
     Faults faults = in.world.apiServer("cluster3").faults();
@@ -181,7 +177,6 @@ class PausedInstanceE2E {
   }
 
   @Test
-  @Tag("shard-1")
   void while_it_waits_for_a_human() {
     try (FailoverWorld other = new FailoverWorld(EmbeddedWorld::withQuorumAtDr)) {
       protect(other);

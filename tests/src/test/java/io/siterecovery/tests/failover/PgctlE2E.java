@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Manages a group with pgctl, and compares what it prints with the clusters. */
-@Tag("shard-3")
+@Tag("pgctl")
 class PgctlE2E {
 
   private static final String NAMESPACE = "dr-system";

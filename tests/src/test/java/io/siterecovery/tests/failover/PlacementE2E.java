@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** VMs whose disks can be used from any node run on the nodes that hold their replicas. */
-@Tag("shard-1")
+@Tag("placement")
 class PlacementE2E {
 
   private static final String NAMESPACE = "production";

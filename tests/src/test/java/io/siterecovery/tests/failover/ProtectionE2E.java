@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM on ordinary disks is replicated by the DRBD Operator. Its guest never loses a write. */
-@Tag("shard-3")
+@Tag("drbd-operator")
 class ProtectionE2E {
 
   private static final String[] STEPS = {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many groups move during random faults. A seed determines the faults and their times. */
-@Tag("shard-2")
+@Tag("failover")
 class RandomFaultsE2E {
 
   private static final List<Trouble> FAULTS = List.of(Trouble.values());

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * A client follows the shipped example through a real DNS server. Each test goes on from the last.
  */
 @Stepwise
-@Tag("shard-1")
+@Tag("networks")
 class ReachabilityE2E {
 
   private static final String NAMESPACE = "production";

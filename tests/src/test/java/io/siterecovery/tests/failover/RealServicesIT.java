@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * sites. Each test goes on from the last.
  */
 @Stepwise
-@Tag("shard-1")
+@Tag("networks")
 class RealServicesIT {
 
   private static final String NAMESPACE = "tenant-1";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * The hooks are the shipped examples, which really run and call a server of this test.
  */
 @Stepwise
-@Tag("shard-4")
+@Tag("plans")
 class RecoveryPlanE2E {
 
   private static final String VMS = "production";

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * Runs the commands of the product documents in a shell, as printed. Exactly those that {@code
  * docs/reference/differences.md} lists must fail.
  */
-@Tag("shard-3")
+@Tag("pgctl")
 class ReferenceCommandsE2E {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

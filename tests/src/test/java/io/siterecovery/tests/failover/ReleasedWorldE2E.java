@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The control plane takes over the objects and topics of the last release, in the middle of a
  * failover.
  */
-@Tag("critical")
+@Tag("upgrade")
 class ReleasedWorldE2E {
 
   private static final Path RECORDED = Path.of("src/test/resources/released/world");
@@ -53,6 +53,7 @@ class ReleasedWorldE2E {
           .requiring(vmsFor(NAMESPACE, "moving", "app-server-1", "app-server-2"));
 
   @Test
+  @Tag("critical")
   void is_taken_over_as_it_is() throws IOException {
     // All recordings have the same names, so this one needs a world of its own.
     try (var own = new FailoverWorld(EmbeddedWorld::start)) {
@@ -64,7 +65,6 @@ class ReleasedWorldE2E {
   }
 
   @Test
-  @Tag("shard-4")
   void is_taken_over_from_format_10_too() throws IOException {
     try (var own = new FailoverWorld(EmbeddedWorld::start)) {
       takesOver(own, RECORDED.resolveSibling("world-format-10"), ALL_VMS);
@@ -75,7 +75,6 @@ class ReleasedWorldE2E {
   }
 
   @Test
-  @Tag("shard-4")
   void is_taken_over_from_format_9_too() throws IOException {
     try (var own = new FailoverWorld(EmbeddedWorld::start)) {
       takesOver(own, RECORDED.resolveSibling("world-format-9"), ALL_VMS);
@@ -85,7 +84,6 @@ class ReleasedWorldE2E {
   }
 
   @Test
-  @Tag("shard-4")
   void is_taken_over_from_format_8_too() throws IOException {
     try (var own = new FailoverWorld(EmbeddedWorld::start)) {
       takesOver(own, RECORDED.resolveSibling("world-format-8"), VMS);
@@ -94,7 +92,6 @@ class ReleasedWorldE2E {
   }
 
   @Test
-  @Tag("shard-4")
   void is_taken_over_from_the_first_format_too(FailoverWorld in) throws IOException {
     takesOver(in, RECORDED.resolveSibling("world-format-1"), VMS);
   }

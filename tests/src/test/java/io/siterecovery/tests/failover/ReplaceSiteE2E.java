@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The primary site is destroyed. An operator follows the manual up to the failback. */
-@Tag("shard-4")
+@Tag("site-loss")
 class ReplaceSiteE2E {
 
   private static final String PAGE = "troubleshooting/replace-a-site";

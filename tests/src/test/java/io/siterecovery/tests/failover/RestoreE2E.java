@@ -28,11 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scheduled snapshots and {@code pgctl restore}, checked against what the guests have written. */
-@Tag("shard-5")
+@Tag("restore")
 class RestoreE2E {
 
   private static final String TWO_SITES = "no-quorum";
@@ -52,9 +50,18 @@ class RestoreE2E {
     in.world.linstor().setFreePercent(100);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {TWO_SITES, "tiebreaker-third"})
-  void a_restored_vm_fails_over_with_what_it_has_written_since(String layout) {
+  @Test
+  @Tag("critical")
+  void a_restored_vm_fails_over_with_what_it_has_written_since() {
+    restoreAndFailOver(TWO_SITES);
+  }
+
+  @Test
+  void a_restored_vm_with_a_tie_breaker_fails_over() {
+    restoreAndFailOver("tiebreaker-third");
+  }
+
+  private void restoreAndFailOver(String layout) {
     SnapshottedVm vm = SnapshottedVm.protect(in, "after-" + layout, layout);
     Point night = vm.firstSnapshot();
     assertThat(vm.restore("--list")).containsPattern("Z +\\d+s +1/1 +Ready");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The active site is lost while the other one is still being resynced. */
-@Tag("shard-1")
+@Tag("site-loss")
 class ResyncLossE2E {
   private static final String VM = "tiebreaker-primary";
 

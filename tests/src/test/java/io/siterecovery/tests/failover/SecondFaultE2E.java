@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * tests share a world of their own, and each but the last leaves all groups at the primary site.
  */
 @Stepwise
-@Tag("shard-3")
+@Tag("outages")
 class SecondFaultE2E {
   private static final String NS = "production";
   private static final Pattern PROMOTION =

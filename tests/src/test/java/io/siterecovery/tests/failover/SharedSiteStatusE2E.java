@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The second half of the table of {@link StatusE2E}: faults of nodes, and of a site that two
  * deployments share. Only the commands that {@code pgctl status} prints bring the VMs back.
  */
-@Tag("shard-3")
+@Tag("nodes")
 class SharedSiteStatusE2E {
 
   private static final String NAMESPACE = "production";

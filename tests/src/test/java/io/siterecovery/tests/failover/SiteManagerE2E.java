@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
  * The web page and its server with a stand-in for the onboarding API, which can cause rare states.
  * {@link OnboardedPageE2E} uses the real one.
  */
-@Tag("shard-2")
+@Tag("console")
 class SiteManagerE2E {
 
   @Test

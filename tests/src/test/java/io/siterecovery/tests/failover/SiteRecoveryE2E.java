@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * {@code pgctl status} prints. The tests share a world, and each begins with a failback.
  */
 @Stepwise
-@Tag("critical")
+@Tag("plans")
 class SiteRecoveryE2E {
 
   private static final String EXAMPLE = "../sandbox/src/main/resources/example/";
@@ -82,6 +82,7 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(1)
+  @Tag("critical")
   void a_lost_site_is_recovered_by_its_plan() {
     losePrimary();
 
@@ -91,7 +92,6 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(2)
-  @Tag("shard-3")
   void the_source_is_lost_after_a_planned_run_has_committed() {
     assertThat(pgctl.type("plan run shop --name evacuate --yes").code()).isEqualTo(6);
     losePrimary();
@@ -102,7 +102,6 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(3)
-  @Tag("shard-3")
   void the_source_is_lost_before_a_planned_run_has_committed() {
     in.primary.ok(
         "annotate", "vmi", "vm-database", "-n", "default", WorkloadPlayers.HANGS + "=yes");
@@ -124,7 +123,6 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(4)
-  @Tag("shard-2")
   void the_plan_is_followed_after_a_restart_with_an_empty_kafka() {
     in.world.controlPlane().kill();
     in.world.powerOff("cluster1");
@@ -139,7 +137,6 @@ class SiteRecoveryE2E {
 
   @Test
   @Order(5)
-  @Tag("shard-2")
   void force_start_follows_the_stages_without_the_quorum_cluster() {
     in.dr.ok(
         "wait",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Takes one deployment through a table of situations. In each, pgctl, the console and the metrics
  * must agree with each other and with the sandbox.
  */
-@Tag("shard-1")
+@Tag("status")
 class StatusE2E {
 
   /** Some faults show only over time, such as a reconnect that passes for fresh data. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM or the replication prevents a planned failover. The status names the cause. */
-@Tag("shard-2")
+@Tag("failover")
 class StuckE2E {
 
   private static final String QUORUM = "dr-prod";

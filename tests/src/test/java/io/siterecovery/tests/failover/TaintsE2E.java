@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** DRBD taints a node of the target: which orders remove the taint, and which are refused. */
-@Tag("shard-4")
+@Tag("placement")
 class TaintsE2E {
 
   private static final String LOST = "drbd.linbit.com/lost-quorum";

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Two control planes share the deployments. One of them stops in several ways, and the other one
  * takes over.
  */
-@Tag("shard-2")
+@Tag("takeover")
 class TakeoverE2E {
 
   private static final String NAMESPACE = "production";

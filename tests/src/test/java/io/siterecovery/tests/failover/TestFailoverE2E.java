@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Test failovers, as the product documents print them. */
-@Tag("shard-4")
+@Tag("test-failover")
 class TestFailoverE2E {
 
   private static final String PRINTED =

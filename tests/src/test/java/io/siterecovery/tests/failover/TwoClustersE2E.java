@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Two clusters without a quorum cluster: the control plane runs at the DR site. Each site is lost
  * once, so no other test can have this world.
  */
-@Tag("shard-3")
+@Tag("site-loss")
 class TwoClustersE2E {
 
   @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * group's release, so the runs of a test overlap. The world is its own, because the tests compare
  * all of its objects before and after.
  */
-@Tag("shard-3")
+@Tag("deployment-verify")
 class VerifyE2E {
 
   private static final String LINSTOR = "prod -n production --storage-class linstor-geo";

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive of "mvn package" without checkout or Maven, and a clone of the repository. */
-@Tag("shard-5")
+@Tag("charts")
 class ArchiveIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

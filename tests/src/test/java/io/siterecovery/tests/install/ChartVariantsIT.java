@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The charts with the names, versions and values that people and their tools give them. */
-@Tag("shard-2")
+@Tag("charts")
 class ChartVariantsIT {
 
   private static final YAMLMapper YAML = new YAMLMapper();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Installs the charts with the real helm on an API server that refuses everything that a real one
  * refuses.
  */
-@Tag("shard-2")
+@Tag("charts")
 class ChartsIT {
 
   private static final String CHARTS = Path.of("..", "charts").toAbsolutePath().toString() + "/";

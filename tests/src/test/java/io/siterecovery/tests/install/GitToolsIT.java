@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The settings of docs/guides/gitops.md, at a site whose group runs at the other one: Git still
  * wants the VM running, and has something else to change.
  */
-@Tag("shard-2")
+@Tag("charts")
 class GitToolsIT {
 
   private static final Path HOME = Path.of("..").toAbsolutePath().normalize();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the end-to-end tests on two slow cores, the broker misses its own heartbeats and the deployment
  * never becomes healthy, so this class runs after them.
  */
-@Tag("critical")
+@Tag("installation")
 @Tag("exclusive")
 class InstallationIT {
 
@@ -82,9 +82,7 @@ class InstallationIT {
   }
 
   @Test
-  @Tag("shard-1")
-  @Tag("shard-3")
-  @Tag("shard-4")
+  @Tag("critical")
   void from_the_images_to_the_first_failover_an_upgrade_and_the_end() throws Exception {
     String output = in.quorum.type(playbook() + SETTINGS);
     System.out.println(output);
@@ -110,7 +108,6 @@ class InstallationIT {
   }
 
   @Test
-  @Tag("shard-5")
   void after_the_end_a_backup_is_restored_and_all_is_installed_again() throws Exception {
     String check = playbook() + SETTINGS + " --check --diff";
     List<Long> before = in.writesOfTheUser();
@@ -128,7 +125,6 @@ class InstallationIT {
   }
 
   @Test
-  @Tag("shard-2")
   void with_helm_each_mistake_names_its_fix_and_the_printed_commands_install() throws Exception {
     HelmCli shell = in.withContexts();
     for (String chart : installing.startingWith("helm install ")) {

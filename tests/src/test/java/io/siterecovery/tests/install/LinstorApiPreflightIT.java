@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the preflight, with the tenant-manager's role, on the shipped class without Piraeus. */
-@Tag("shard-4")
+@Tag("linstor")
 class LinstorApiPreflightIT {
 
   private static final String CHECKED =

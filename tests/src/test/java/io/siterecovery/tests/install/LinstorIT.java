@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dpiraeus.crds=FILE}, real API servers validate the manifests against those CRDs.
  */
 @Stepwise
-@Tag("shard-5")
+@Tag("linstor")
 class LinstorIT {
 
   private static final String PAGE = "docs/install/linstor.md";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Types the commands of docs/install/drbd-operator.md, and runs both of the operator's pods from
  * its image. The node has no DRBD, which is the first thing that a user has to be told.
  */
-@Tag("shard-2")
+@Tag("drbd-operator")
 class OperatorInstallationIT {
 
   private static final String OBJECTS =

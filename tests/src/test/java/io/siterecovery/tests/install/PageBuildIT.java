@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A release cannot lack the web page, and a developer's build says why it does. */
-@Tag("shard-2")
+@Tag("console")
 class PageBuildIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs the other playbook.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("shard-2")
+@Tag("charts")
 class PlaybooksIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 /** The contract with Kafka's own image, if a container engine is available. */
-@Tag("shard-4")
+@Tag("kafka")
 class ContainerKafkaContractIT extends KafkaContract {
   @Override
   TestKafka start(Path dir) {

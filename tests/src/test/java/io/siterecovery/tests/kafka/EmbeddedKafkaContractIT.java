@@ -5,7 +5,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 /** The contract with the sandbox's broker, which the end-to-end tests always use. */
-@Tag("shard-4")
+@Tag("kafka")
 class EmbeddedKafkaContractIT extends KafkaContract {
   @Override
   TestKafka start(Path dir) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may send DRBD actions, at a real broker with the ACLs that the tenant-manager creates. */
-@Tag("shard-3")
+@Tag("kafka")
 class ActionTopicIT {
 
   private static final String SITE = "0123456789ab";

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** pgctl's TLS with unusual servers. */
-@Tag("shard-3")
+@Tag("pgctl")
 class ApiServerTlsIT {
 
   private final X509Bundle certificate;

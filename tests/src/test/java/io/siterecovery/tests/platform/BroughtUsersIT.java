@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tenant-manager where Kafka has other users than it can create, and where it can. */
-@Tag("shard-3")
+@Tag("kafka")
 class BroughtUsersIT {
 
   private static final String PLATFORM = "site-recovery";

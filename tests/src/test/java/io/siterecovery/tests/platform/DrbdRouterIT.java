@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The router passes the reports of node agents to deployments. */
-@Tag("shard-3")
+@Tag("watchers")
 class DrbdRouterIT extends WatchersScene {
 
   private long sequence;

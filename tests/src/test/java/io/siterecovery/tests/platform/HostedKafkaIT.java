@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Hosted brokers, which permit us to create topics with some settings, but neither users nor rights
  * nor quotas.
  */
-@Tag("shard-3")
+@Tag("kafka")
 class HostedKafkaIT {
 
   /** Refuses a setting that only some providers take. */

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hostile orders are refused with a reason. They have no effect and use few resources. */
-@Tag("shard-3")
+@Tag("onboarding")
 class HostileRequestsIT {
 
   private static final ResourceKind CLUSTER_ROLE_BINDING =

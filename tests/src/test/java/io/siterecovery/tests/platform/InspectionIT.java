@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The findings of a preflight about LINSTOR, with Pods as Piraeus makes them. */
-@Tag("shard-3")
+@Tag("onboarding")
 class InspectionIT {
 
   private static final Duration DEADLINE = Duration.ofSeconds(30);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several control planes share the deployments through one broker. */
-@Tag("shard-3")
+@Tag("takeover")
 class InstancesIT {
 
   private static final String POOL = "site-recovery.control-plane";

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Creates and removes a deployment, and kills the responsible process at one write after another.
  */
-@Tag("shard-3")
+@Tag("onboarding")
 class InterruptedOnboardingIT {
 
   private static final String PLATFORM = "site-recovery";

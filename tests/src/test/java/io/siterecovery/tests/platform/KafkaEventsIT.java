@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("shard-3")
+@Tag("kafka")
 class KafkaEventsIT {
 
   private static final String TOPIC = Topics.clusters("prod");

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The control plane logs in to Kafka with what people have, also after it was replaced. */
-@Tag("shard-3")
+@Tag("kafka")
 class KafkaLoginsIT {
 
   private static final String TOPIC = Topics.clusters("prod");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Creates kubeconfigs in each way that docs/install/onboarding.md shows, starting from a kubeconfig
  * that is refused.
  */
-@Tag("shard-3")
+@Tag("onboarding")
 class MadeKubeconfigIT {
 
   private static final JsonMapper JSON = JsonMapper.builder().build();

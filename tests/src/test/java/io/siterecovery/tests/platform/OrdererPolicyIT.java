@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A Failover or TestFailover names its true orderer, or none. */
-@Tag("shard-3")
+@Tag("resources")
 class OrdererPolicyIT {
 
   private static final String MARK =

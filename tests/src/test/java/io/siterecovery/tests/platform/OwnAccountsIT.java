@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Hosted brokers with accounts of their own. They grant rights to these alone, and take users that
  * they never let in.
  */
-@Tag("shard-3")
+@Tag("kafka")
 class OwnAccountsIT {
 
   /** Refuses rights for a user that is no account. */

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 /** A kube-apiserver enforces the roles and policies in the same way. */
-@Tag("shard-3")
+@Tag("resources")
 class RealRoleWritesIT extends RoleWritesIT {
 
   @Override

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** With the shipped roles and policies, no user acts in another's name or for the platform. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("shard-3")
+@Tag("resources")
 class RoleWritesIT {
 
   private static final String HOME = "dr-prod";

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("shard-3")
+@Tag("takeover")
 class RunningInstancesIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A deployment was removed while its control plane could not release its groups. */
-@Tag("shard-3")
+@Tag("onboarding")
 class SiteLeftoversIT {
 
   @TempDir Path dir;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Facts about the objects of both sites. */
-@Tag("shard-3")
+@Tag("watchers")
 class WatchersIT extends WatchersScene {
 
   @Test

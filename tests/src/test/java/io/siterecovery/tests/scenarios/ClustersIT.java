@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** {@code bin/scenarios --clusters}, which knows the sandbox only by kubeconfigs and commands. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("shard-4")
+@Tag("scenarios")
 class ClustersIT {
 
   private static final Path HOME = requireNonNull(Path.of("").toAbsolutePath().getParent());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scripted scenarios, on the model, whose layouts are not meant to live migrate. */
-@Tag("shard-1")
+@Tag("scenarios")
 class ScenariosIT {
 
   @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the program of an http hook as its Job would, against a server of this test. */
-@Tag("shard-1")
+@Tag("plans")
 class WebhookTest extends RunScene {
 
   private static final String LOOPBACK = "127.0.0.1/32";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("shard-1")
+@Tag("test-failover")
 class ProbeJobTest {
 
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
