@@ -49,6 +49,9 @@ final class GroupStatuses {
 
   private static final Duration DELAY_PER_QUEUED_GROUP = Duration.ofMillis(50);
 
+  /** Delay while the status waits for heartbeats. It must not keep step with them. */
+  private static final Duration HEARTBEAT_DELAY = Duration.ofMillis(700);
+
   /** Backoff factor for each further intermediate status of a group. */
   private static final int BACKOFF_FACTOR = 10;
 
@@ -197,6 +200,9 @@ final class GroupStatuses {
         .flatMap(decision.report()::ofQuorumCluster)
         .map(status -> new WriteStatus(Optional.empty(), quorumVersion(quorumCopy), status))
         .ifPresent(status -> scheduleWrite(group, status));
+    if (decision.report().awaitsHeartbeats()) {
+      return postpone(group, new DueStatus(now, now), now.plus(HEARTBEAT_DELAY));
+    }
     if (early) {
       // Nobody reads the copies yet. They get a status when the work finishes, or with the
       // next intermediate status.

@@ -92,16 +92,24 @@ class DoubleWritersTest extends GroupScene {
   }
 
   @Test
-  void a_late_heartbeat_counts_unless_the_node_may_have_just_died() {
+  void a_node_that_may_have_died_before_the_other_guest_started_is_no_finding() {
+    hasJoined = true;
     second.heardAt = NOW.minusSeconds(5);
-    assertThat(finding()).isPresent();
-
-    target.known = false;
+    source.instanceStarted = NOW.plusSeconds(1);
     assertThat(finding()).isEmpty();
+    assertThat(decision().report().awaitsHeartbeats()).isTrue();
 
-    target.known = true;
-    target.vmRuns = false;
+    second.heardAt = NOW.minusSeconds(11);
     assertThat(finding()).isEmpty();
+    assertThat(decision().report().awaitsHeartbeats()).isFalse();
+  }
+
+  @Test
+  void a_late_heartbeat_does_not_withdraw_the_finding() {
+    source.status = status();
+    second.heardAt = NOW.minusSeconds(5);
+
+    assertThat(advice()).startsWith("Stop vm");
   }
 
   @Test

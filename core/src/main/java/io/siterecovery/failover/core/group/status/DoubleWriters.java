@@ -1,7 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
-import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
@@ -9,11 +8,11 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.Heartbeat;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.core.status.DoubleWriter;
-import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -26,53 +25,79 @@ import java.util.stream.Stream;
  * <p>Two running VMIs of one name prove nothing: they may be different VMs with disks of their own,
  * or one may have died in a power cut that its API server has not noticed. Both must use the same
  * volume, and DRBD must report at each site that it takes writes.
+ *
+ * <p>Even two recent reports are not enough. A guest that waits for a disk starts as soon as the
+ * other one's node dies, and we would then advise stopping the only guest that is left. So each
+ * agent must have sent a heartbeat after the other's report. Kafka gives all of these their time.
  */
 record DoubleWriters(GroupObservation observed) {
 
-  List<DoubleWriter> all() {
-    return Stream.concat(
-            among(observed.sites(), observed.replication()),
-            observed.restrictions().unjoined().stream()
-                .flatMap(vms -> among(vms.sites(), vms.replication())))
-        .toList();
+  private record Candidate(DoubleWriter writer, boolean isConfirmed) {}
+
+  private record Writer(VolumeHandle volume, NodeReport report) {
+    boolean wasAliveAfter(Writer other) {
+      return report.heartbeat() instanceof Heartbeat.Received last
+          && !last.appendedAt().isBefore(other.report().reportedAt());
+    }
   }
 
-  private Stream<DoubleWriter> among(List<Site> sites, Replication replication) {
+  List<DoubleWriter> all() {
+    return candidates().filter(Candidate::isConfirmed).map(Candidate::writer).toList();
+  }
+
+  /** Whether the next heartbeats will decide. That ends at the latest when a report expires. */
+  boolean awaitHeartbeats() {
+    return !candidates().allMatch(Candidate::isConfirmed);
+  }
+
+  private Stream<Candidate> candidates() {
+    return Stream.concat(
+        among(observed.sites(), observed.replication()),
+        observed.restrictions().unjoined().stream()
+            .flatMap(vms -> among(vms.sites(), vms.replication())));
+  }
+
+  private Stream<Candidate> among(List<Site> sites, Replication replication) {
     return sites.getFirst().members().stream()
         .map(Member::name)
-        .filter(
-            vm ->
-                sites.stream()
-                    .allMatch(
-                        site -> site.member(vm).filter(m -> m.power() == Power.UP).isPresent()))
-        .filter(
-            vm ->
-                !Collections.disjoint(
-                    writableVolumes(sites.getFirst(), vm, replication),
-                    writableVolumes(sites.getLast(), vm, replication)))
-        .map(vm -> new DoubleWriter(vm, stoppingAt(sites, vm), standby()));
+        .filter(vm -> sites.stream().allMatch(site -> runs(site, vm)))
+        .flatMap(vm -> candidate(vm, sites, replication).stream());
   }
 
-  private List<VolumeHandle> writableVolumes(Site site, String vm, Replication replication) {
-    Member member = site.member(vm).orElseThrow();
-    // An emergency failover can start a VM while the last report of its dead node is still recent
-    // enough for messages. That source is then unreachable, or has been told to stop.
-    Freshness freshness =
-        site.known() && !member.isTerminating() ? Freshness.REPORT : Freshness.PROOF;
-    List<String> resources =
-        replication.reports().stream()
-            .filter(report -> report.cluster().equals(site.cluster()))
-            .filter(report -> report.isCurrentAt(observed.now(), freshness))
-            .map(Replication.NodeReport::state)
-            .filter(EmergencyAftermath::takesWrites)
-            .map(DrbdResourceState::resource)
-            .toList();
-    return member.disks().stream()
-        .flatMap(disk -> disk.pv().stream())
-        .map(PersistentVolumeFact::volumeHandle)
-        .filter(Objects::nonNull)
+  private static boolean runs(Site site, String vm) {
+    return site.member(vm).filter(member -> member.power() == Power.UP).isPresent();
+  }
+
+  private Optional<Candidate> candidate(String vm, List<Site> sites, Replication replication) {
+    boolean isShared = false;
+    // A busy disk keeps sending reports, each of which would withdraw the finding for a moment.
+    boolean isConfirmed = new StoredIncidents(observed).doubleWriters().anyMatch(vm::equals);
+    for (Writer one : writers(sites.getFirst(), vm, replication)) {
+      for (Writer other : writers(sites.getLast(), vm, replication)) {
+        if (one.volume().equals(other.volume())) {
+          isShared = true;
+          isConfirmed |= one.wasAliveAfter(other) && other.wasAliveAfter(one);
+        }
+      }
+    }
+    return isShared
+        ? Optional.of(
+            new Candidate(new DoubleWriter(vm, stoppingAt(sites, vm), standby()), isConfirmed))
+        : Optional.empty();
+  }
+
+  private List<Writer> writers(Site site, String vm, Replication replication) {
+    return site.member(vm).orElseThrow().disks().stream()
+        .flatMap(disk -> disk.pv().map(PersistentVolumeFact::volumeHandle).stream())
         .map(VolumeHandle::of)
-        .filter(volume -> resources.contains(volume.resource()))
+        .flatMap(
+            volume ->
+                replication.reports().stream()
+                    .filter(report -> report.state().resource().equals(volume.resource()))
+                    .filter(report -> report.cluster().equals(site.cluster()))
+                    .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
+                    .filter(report -> EmergencyAftermath.takesWrites(report.state()))
+                    .map(report -> new Writer(volume, report)))
         .toList();
   }
 

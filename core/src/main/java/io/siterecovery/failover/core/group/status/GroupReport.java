@@ -452,6 +452,11 @@ public final class GroupReport {
         || !new DoubleRuns(observed).now().isEmpty();
   }
 
+  /** Whether the status depends on heartbeats that are due. Those do not wake a group. */
+  public boolean awaitsHeartbeats() {
+    return new DoubleWriters(observed).awaitHeartbeats();
+  }
+
   private static String healthValue(Health health) {
     return switch (health.state()) {
       case HEALTHY -> "Healthy";

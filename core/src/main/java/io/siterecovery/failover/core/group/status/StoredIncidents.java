@@ -51,7 +51,7 @@ record StoredIncidents(GroupObservation observed) {
   }
 
   /** A VM that had not joined its group had no entry of its own, so only the finding names it. */
-  private Stream<String> doubleWriters() {
+  Stream<String> doubleWriters() {
     return statuses()
         .flatMap(status -> Stream.ofNullable(status.findings()))
         .flatMap(List::stream)
