@@ -53,7 +53,7 @@ class ExcusesTest {
     ObjectNode ownership = Objects.object(OWNERSHIP.kind(), "dr-prod", OWNERSHIP.name());
     ownership.set(
         "spec",
-        json("{'group':{'namespace':'shop','name':'web'},'holder':{'at':'east'},'epoch':1}"));
+        json("{'namespace':'shop','group':'web','term':1,'holder':{'at':'east'},'epoch':1}"));
     world.at(QUORUM).create(PRODUCT, OWNERSHIP.kind(), ownership);
     ObjectNode fence = Objects.object(ResourceKind.CONFIG_MAP, "shop", ApiGroups.FENCE);
     fence.putObject("data").put("web-2", "prod/shop.web/1/1");

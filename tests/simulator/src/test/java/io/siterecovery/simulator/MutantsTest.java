@@ -36,7 +36,8 @@ class MutantsTest {
           "no-boot-order",
           "no-order-of-stops",
           "healthy-vm-not-recovered",
-          "no-ownership");
+          "no-ownership",
+          "only-members-run-twice");
 
   static Stream<String> soon() {
     return SOON.stream();

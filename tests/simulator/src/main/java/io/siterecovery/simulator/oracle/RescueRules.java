@@ -252,8 +252,15 @@ public final class RescueRules {
   }
 
   private void refused(Machine machine, Stored failover) {
+    boolean isAlreadyThere =
+        failover.text("status", "operation", "refusalReason").equals("AlreadyThere");
     found.unless(
-        truth.excuses().survivorsCutOff(machine, target),
+        truth
+            .excuses()
+            .survivorsCutOff(machine, target)
+            .or(
+                () ->
+                    truth.excuses().addedAfterFencing(machine, target).filter(_ -> isAlreadyThere)),
         "NoNeedlessRefusal",
         "%s could run on %s, but %s failed: %s"
             .formatted(machine, target, failover.key().name(), failover.text("status", "message")));
