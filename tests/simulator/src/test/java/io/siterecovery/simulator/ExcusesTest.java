@@ -58,6 +58,19 @@ class ExcusesTest {
     ObjectNode fence = Objects.object(ResourceKind.CONFIG_MAP, "shop", ApiGroups.FENCE);
     fence.putObject("data").put("web-2", "prod/shop.web/1/1");
     world.at(WEST).create(PRODUCT, ResourceKind.CONFIG_MAP, fence);
+    world
+        .at(EAST)
+        .list(ResourceKind.VIRTUAL_MACHINE, "shop")
+        .forEach(
+            vm ->
+                world
+                    .at(EAST)
+                    .update(
+                        PRODUCT,
+                        vm.key(),
+                        tree ->
+                            tree.withObject("/metadata/annotations")
+                                .put(ApiGroups.CLAIM, "prod/shop.web/1/1")));
     pass(30);
   }
 

@@ -41,7 +41,6 @@ class DoubleRunE2E {
           "{'selector':null,'virtualMachines':[{'name':'shop'},{'name':'web'}]}");
       eventually(status, RUNNING_TWICE, "has not joined the group");
       assertThat(critical(in)).contains("SplitBrainSuspected", RUNNING_TWICE);
-      System.out.println(new PgctlPrompt(in.world).type("status").text());
 
       patch(in.dr, "vm/web", "{'running':null,'runStrategy':'Halted'}");
       eventually(() -> critical(in), "web ran at both sites", "check their file systems");

@@ -284,9 +284,11 @@ public final class EndRules {
         || vm.text("spec", "running").equals("false");
   }
 
-  /** A user recreated the VM as halted. The group's status lists it, and the user must start it. */
-  private boolean neverRan(Machine machine, Stored vm) {
-    return truth.users().hasUnmarked(machine)
+  /**
+   * A user recreated the VM as halted, or stopped it before it had joined. The user must start it.
+   */
+  private boolean neverRan(Machine machine, String site, Stored vm) {
+    return (truth.users().hasUnmarked(machine) || truth.users().switches(machine, site) > 0)
         && isHalted(vm)
         && vm.annotation(ApiGroups.CLAIM).isEmpty();
   }
@@ -319,7 +321,7 @@ public final class EndRules {
       boolean mayBeAbsent =
           truth.users().hasUnmarked(machine) || truth.users().hasUnlisted(machine);
       boolean exists =
-          !mayBeAbsent || vm.filter(v -> !v.deleting() && !neverRan(machine, v)).isPresent();
+          vm.filter(v -> !v.deleting()).map(v -> !neverRan(machine, site, v)).orElse(!mayBeAbsent);
       if (exists && !lives && should) {
         Excuses excuses = truth.excuses();
         found.unless(

@@ -11,6 +11,7 @@ public enum Excuse {
   ADDED_AFTER_FENCING("A VM that you add during a failover stays behind"),
   TOKEN_MISSING("A VM without its fencing token is not recovered"),
   SURVIVORS_CUT_OFF("The surviving site's nodes are cut off from each other"),
+  REPLICAS_LOOK_EQUAL("The surviving site's nodes are cut off from each other"),
   WRITE_LOST_IN_CRASH("A crash can lose writes under protocol A"),
   OWNERSHIP_DELETED("Deleting a GroupOwnership can start a VM twice"),
   POWER_CONTESTED("Another tool keeps stopping a VM"),

@@ -29,10 +29,19 @@ record Excuses(World world, StoredState truth) {
     return holds ? Optional.of(excuse) : Optional.empty();
   }
 
-  /** A user started or listed a VM where no fence had it, and the group calls it unprotected. */
+  /**
+   * A user started or listed the VM where no fence had it, or started the group's other VMs at the
+   * site that has become active. The group calls the VM unprotected.
+   */
   Optional<Excuse> waitsToJoin(Group group, Machine machine, String standby) {
     boolean isCaused =
-        truth.users().hasUnlisted(machine) || truth.users().hasStarted(machine, standby);
+        truth.users().hasUnlisted(machine)
+            || truth.users().hasStarted(machine, standby)
+            || group.machines().stream()
+                .anyMatch(
+                    other ->
+                        !other.equals(machine)
+                            && truth.users().hasStarted(other, World.otherThan(standby)));
     boolean isReported =
         statuses(group)
             .anyMatch(
@@ -78,22 +87,28 @@ record Excuses(World world, StoredState truth) {
   }
 
   /**
-   * A node with the target's newest data cannot reach the other nodes there. A node with older data
-   * is no excuse, because the others must do without it.
+   * A node cannot reach the other nodes of the target. That is an excuse only if it has the newest
+   * data there, or if the others have rebooted and keep their start-up taint because they cannot
+   * see it.
    */
   Optional<Excuse> survivorsCutOff(Machine machine, String target) {
     return when(
-        machine.claims().stream().anyMatch(pvc -> isNewestCutOff(world.disk(machine, pvc), target)),
+        machine.claims().stream()
+            .anyMatch(pvc -> needsCutOffNode(world.disk(machine, pvc), target)),
         Excuse.SURVIVORS_CUT_OFF);
   }
 
-  private static boolean isNewestCutOff(DrbdResource disk, String site) {
+  private boolean needsCutOffNode(DrbdResource disk, String site) {
     List<Replica> running =
         disk.replicas().stream().filter(r -> r.site().equals(site) && r.isUp()).toList();
     return running.size() > 1
         && running.stream()
             .filter(Replica::isCutOffFromItsSite)
-            .anyMatch(cut -> running.stream().allMatch(r -> r.content() <= cut.content()));
+            .anyMatch(
+                cut ->
+                    running.stream()
+                        .allMatch(
+                            r -> r.content() <= cut.content() || !world.hosts().isOpen(r.node())));
   }
 
   Optional<Excuse> writeLostInCrash(DrbdResource disk) {

@@ -199,8 +199,11 @@ public final class Oracle {
       machines.forEach(disks::checkStep);
     }
     for (DrbdResource resource : world.resources().values()) {
-      if (!resource.olderStart().isEmpty()) {
-        found("StartsOnNewestReplica", "a VM started from older data: " + resource.olderStart());
+      for (DrbdResource.OlderStart start : resource.olderStarts()) {
+        foundUnless(
+            Excuses.when(start.looksEqual(), Excuse.REPLICAS_LOOK_EQUAL),
+            "StartsOnNewestReplica",
+            "a VM started from older data: " + start.disks());
       }
       if (!resource.unapprovedDiscard().isEmpty()) {
         found("OnlyApprovedDiscards", "newer data was discarded: " + resource.unapprovedDiscard());

@@ -10,6 +10,7 @@ import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +46,16 @@ final class UserActions {
   UserActions(World world, LongSupplier now) {
     this.world = world;
     this.now = now;
+    if (world.layout().unclear()) {
+      for (String site : List.of(World.EAST, World.WEST)) {
+        world
+            .layout()
+            .groups()
+            .getFirst()
+            .machines()
+            .forEach(vm -> started.add(new AtSite(vm, site)));
+      }
+    }
   }
 
   /**

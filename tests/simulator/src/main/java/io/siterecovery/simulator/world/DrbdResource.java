@@ -27,6 +27,14 @@ public final class DrbdResource {
   /** The replication protocol, and whether writes need a majority. */
   public record Options(boolean asynchronous, boolean majority) {}
 
+  /**
+   * The start of a guest on older data than its site had.
+   *
+   * @param looksEqual whether the two disks have the same data generations, because the source had
+   *     lost both before it noticed either loss
+   */
+  public record OlderStart(String disks, boolean looksEqual) {}
+
   /** In milliseconds. A user may have requested a failover by then, and a failover waits 30 s. */
   private static final int MAX_DOUBT = 25_000;
 
@@ -52,7 +60,7 @@ public final class DrbdResource {
 
   private long generations;
   private long lastWriteBeforeCrash;
-  private String olderStart = "";
+  private final List<OlderStart> olderStarts = new ArrayList<>();
 
   DrbdResource(
       String name,
@@ -255,20 +263,23 @@ public final class DrbdResource {
    * failed before it noticed the cut, no report can tell the two disks apart.
    */
   private void recordOlderStart(Replica replica) {
-    diskless.olderStart(replica).ifPresent(start -> olderStart = start);
+    diskless.olderStart(replica).ifPresent(start -> olderStarts.add(new OlderStart(start, false)));
     replicas.stream()
         .filter(_ -> replica.farCut && replica.disk == DiskState.UP_TO_DATE)
         .filter(_ -> !has(Quirk.NOTICES_LATE) || replica.knownToLack > replica.content)
         .filter(other -> other.site.equals(replica.site) && !replica.sees(other))
         .filter(other -> other.upToDate() || other.isConsistent())
         .filter(other -> other.content > replica.content)
-        .findFirst()
-        .ifPresent(other -> olderStart = replica.described() + ", and " + other.described());
+        .map(
+            other ->
+                new OlderStart(
+                    replica.described() + ", and " + other.described(),
+                    has(Quirk.NOTICES_LATE) && other.generations.equals(replica.generations)))
+        .forEach(olderStarts::add);
   }
 
-  /** The start of a guest on older data than its site had; empty if there was none. */
-  public String olderStart() {
-    return olderStart;
+  public List<OlderStart> olderStarts() {
+    return olderStarts;
   }
 
   void close(Replica replica) {

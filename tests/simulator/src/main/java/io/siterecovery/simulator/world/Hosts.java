@@ -134,7 +134,7 @@ public final class Hosts {
         && world.kubeVirt(site).guests().anyMatch(guest -> guest.stubborn && !guest.off);
   }
 
-  boolean isOpen(String node) {
+  public boolean isOpen(String node) {
     return isOn(node) && !agents.keepsClosed(node);
   }
 
