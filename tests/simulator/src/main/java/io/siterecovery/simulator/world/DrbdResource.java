@@ -30,8 +30,8 @@ public final class DrbdResource {
   /**
    * The start of a guest on older data than its site had.
    *
-   * @param looksEqual whether the two disks have the same data generations, because the source had
-   *     lost both before it noticed either loss
+   * @param looksEqual whether the newer disk has no data generation of its own, because the source
+   *     had lost both before it noticed either loss
    */
   public record OlderStart(String disks, boolean looksEqual) {}
 
@@ -274,7 +274,7 @@ public final class DrbdResource {
             other ->
                 new OlderStart(
                     replica.described() + ", and " + other.described(),
-                    has(Quirk.NOTICES_LATE) && other.generations.equals(replica.generations)))
+                    has(Quirk.NOTICES_LATE) && other.precedes(replica)))
         .forEach(olderStarts::add);
   }
 
