@@ -92,9 +92,7 @@ record DoubleWriters(GroupObservation observed) {
         .map(VolumeHandle::of)
         .flatMap(
             volume ->
-                replication.reports().stream()
-                    .filter(report -> report.state().resource().equals(volume.resource()))
-                    .filter(report -> report.cluster().equals(site.cluster()))
+                replication.reportsOf(volume.resource(), site.cluster()).stream()
                     .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
                     .filter(report -> EmergencyAftermath.takesWrites(report.state()))
                     .map(report -> new Writer(volume, report)))
