@@ -10,6 +10,7 @@ import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -245,6 +246,9 @@ final class StatusViews implements AutoCloseable {
           .filter(found -> found.group(2).matches(severities))
           .map(found -> found.group(1))
           .toList();
+    } catch (ConnectException e) {
+      // The control plane may have just been restarted, and only a failed assertion is tried again.
+      throw new AssertionError("the control plane serves no metrics", e);
     }
   }
 
