@@ -304,15 +304,7 @@ public final class EndRules {
               .filter(g -> g.isRunning() || g.isStubborn())
               .isPresent();
       // A PVC that a user has deleted may be gone at both sites.
-      boolean defined =
-          !truth.users().hasDeletedPvcOf(machine)
-              || machine.claims().stream()
-                  .allMatch(
-                      claim ->
-                          world
-                              .at(site)
-                              .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim)
-                              .isPresent());
+      boolean defined = !truth.users().hasDeletedPvcOf(machine) || truth.hasPvcs(machine, site);
       boolean should =
           defined
               && able(machine, site)

@@ -12,11 +12,12 @@ public enum Excuse {
   TOKEN_MISSING("A VM without its fencing token is not recovered"),
   SURVIVORS_CUT_OFF("The surviving site's nodes are cut off from each other"),
   REPLICAS_LOOK_EQUAL("The surviving site's nodes are cut off from each other"),
+  QUORUM_AT_LOST_SITE("The active site can lose its quorum with the standby site"),
   WRITE_LOST_IN_CRASH("A crash can lose writes under protocol A"),
   OWNERSHIP_DELETED("Deleting a GroupOwnership can start a VM twice"),
   POWER_CONTESTED("Another tool keeps stopping a VM"),
   DEPENDENCY_DELETED("The boot order depends on the other VMs"),
-  DEPENDENCY_STOPPING("The boot order depends on the other VMs"),
+  DEPENDENCY_BLOCKED("The boot order depends on the other VMs"),
   LOCKED_AFTER_DRY_RUN("A dry run reserves nothing");
 
   private final String heading;

@@ -5,12 +5,14 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -54,15 +56,7 @@ record Excuses(World world, StoredState truth) {
    * A user listed the VM after its group had begun to leave, so it was not synced or not stopped.
    */
   Optional<Excuse> addedAfterFencing(Machine machine, String target) {
-    boolean isSynced =
-        vm(machine, target).isPresent()
-            && machine.claims().stream()
-                .allMatch(
-                    pvc ->
-                        world
-                            .at(target)
-                            .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), pvc)
-                            .isPresent());
+    boolean isSynced = vm(machine, target).isPresent() && truth.hasPvcs(machine, target);
     return when(
         truth.users().wasUnlistedAtFailover(machine)
             && (!isSynced || isOnAndUnfenced(machine, World.otherThan(target))),
@@ -134,14 +128,36 @@ record Excuses(World world, StoredState truth) {
         Excuse.DEPENDENCY_DELETED);
   }
 
-  /** A VM that must start first still has a guest that takes minutes to shut down. */
-  Optional<Excuse> dependencyStopping(Group group, Machine machine) {
+  /**
+   * A VM that must start first has a guest that takes minutes to shut down, or has been started on
+   * disks that have a fault.
+   */
+  Optional<Excuse> dependencyBlocked(
+      Group group, Machine machine, String target, Predicate<Machine> hasDiskFault) {
     return when(
         group.machines().stream()
             .filter(machine::comesAfter)
-            .flatMap(world::guests)
-            .anyMatch(guest -> guest.isStubborn() && !guest.isOff()),
-        Excuse.DEPENDENCY_STOPPING);
+            .filter(first -> world.kubeVirt(target).guest(first).filter(Guest::isRunning).isEmpty())
+            .anyMatch(
+                first ->
+                    world.guests(first).anyMatch(guest -> guest.isStubborn() && !guest.isOff())
+                        || (isOnAndUnfenced(first, target) && hasDiskFault.test(first))),
+        Excuse.DEPENDENCY_BLOCKED);
+  }
+
+  /** The group has not had to fail over, and the lost site has taken a disk's quorum with it. */
+  Optional<Excuse> quorumAtLostSite(
+      Group group, Machine machine, String target, boolean hasMovedSinceLoss) {
+    boolean lacksQuorum =
+        machine.claims().stream()
+            .map(pvc -> world.disk(machine, pvc).replicas())
+            .anyMatch(
+                all ->
+                    all.stream()
+                        .noneMatch(r -> r.site().equals(target) && r.isUp() && r.hasQuorum()));
+    return when(
+        truth.heldAt(group, target) && !hasMovedSinceLoss && lacksQuorum,
+        Excuse.QUORUM_AT_LOST_SITE);
   }
 
   private boolean isOnAndUnfenced(Machine machine, String site) {

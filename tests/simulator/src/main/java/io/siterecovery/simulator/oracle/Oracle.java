@@ -69,7 +69,7 @@ public final class Oracle {
     this.disks = new DiskRules(world, truth, violations);
     this.keep = new KeepRules(world, truth, events::micros, violations);
     this.end = new EndRules(world, truth, disks, violations);
-    this.rescue = new RescueRules(world, truth, events::micros, trace, violations);
+    this.rescue = new RescueRules(world, truth, ownerships, events::micros, trace, violations);
     this.isolation = new Isolation(world, violations);
     this.doubleWriters = new DoubleWriterRules(world, truth, events::micros, violations);
     this.machines = world.layout().groups().stream().flatMap(g -> g.machines().stream()).toList();

@@ -39,6 +39,7 @@ final class OwnershipRules {
   private final RecoveryRules recovery;
   private final FalseConfirmations confirmations;
   private final Map<Group, Long> heldSince = new HashMap<>();
+  private final Map<Group, Long> movedAt = new HashMap<>();
 
   OwnershipRules(
       World world,
@@ -64,6 +65,10 @@ final class OwnershipRules {
   /** When the group last got an active site. */
   long heldSince(Group group) {
     return heldSince.getOrDefault(group, 0L);
+  }
+
+  boolean hasMovedSince(Group group, long micros) {
+    return movedAt.getOrDefault(group, Long.MIN_VALUE) >= micros;
   }
 
   void landed(Change change) {
@@ -129,6 +134,7 @@ final class OwnershipRules {
               "FencingComesFirst",
               group + " was transferred to " + at + " without fencing the source");
         } else if (before.owner() instanceof Owner.Moving(var from, var to) && to.equals(at)) {
+          movedAt.put(group, now.getAsLong());
           granted(group, went(group, next), next, from.name(), to.name());
         }
       }

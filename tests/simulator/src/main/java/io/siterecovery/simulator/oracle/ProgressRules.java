@@ -140,7 +140,8 @@ final class ProgressRules {
           truth.isMember(group.get(), machine)
               && wasDefined(machine, target, begun.getOrDefault(failover.uid(), 0L))
               && !truth.isLeftBehind(group.get(), machine)
-              && !isNamedAsUnmarked(failover, machine, target);
+              && !isNamedAsUnmarked(failover, machine, target)
+              && !isNamedAsWithoutPvc(failover, machine, target);
       if (should && !ran) {
         found.unless(
             truth.excuses().addedAfterFencing(machine, target),
@@ -148,6 +149,13 @@ final class ProgressRules {
             change.key() + " is Completed, but " + machine + " never ran");
       }
     }
+  }
+
+  /** A VM whose PVC a user has deleted cannot run, and the status must say so. */
+  private boolean isNamedAsWithoutPvc(Stored failover, Machine machine, String site) {
+    return truth.users().hasDeletedPvcOf(machine)
+        && !truth.hasPvcs(machine, site)
+        && failover.text("status", "message").contains(machine.name() + ": ");
   }
 
   /** A VM without a fencing token at the target may stay off, but only if the status reports it. */

@@ -54,6 +54,7 @@ public final class RescueRules {
 
   private final World world;
   private final StoredState truth;
+  private final OwnershipRules ownerships;
   private final LongSupplier time;
   private final RunTrace trace;
   private final Violations found;
@@ -71,12 +72,20 @@ public final class RescueRules {
   private final Map<Group, String> lockedAtDryRun = new HashMap<>();
 
   private String target = "";
+  private long lostAt;
   private long began;
   private boolean wasCalm;
 
-  RescueRules(World world, StoredState truth, LongSupplier time, RunTrace trace, Violations found) {
+  RescueRules(
+      World world,
+      StoredState truth,
+      OwnershipRules ownerships,
+      LongSupplier time,
+      RunTrace trace,
+      Violations found) {
     this.world = world;
     this.truth = truth;
+    this.ownerships = ownerships;
     this.time = time;
     this.trace = trace;
     this.found = found;
@@ -90,6 +99,7 @@ public final class RescueRules {
    */
   public void begin(String site, long lostAt, boolean calm) {
     target = site;
+    this.lostAt = lostAt;
     granted.clear();
     began = Math.max(time.getAsLong(), lostAt + TIME_TO_DETECT_OUTAGE);
     wasCalm = calm;
@@ -297,7 +307,14 @@ public final class RescueRules {
     long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
     if (time.getAsLong() - since > SOON) {
       found.unless(
-          whyNotStarted(group, machine).or(() -> truth.excuses().survivorsCutOff(machine, target)),
+          whyNotStarted(group, machine)
+              .or(() -> truth.excuses().survivorsCutOff(machine, target))
+              .or(
+                  () ->
+                      truth
+                          .excuses()
+                          .quorumAtLostSite(
+                              group, machine, target, ownerships.hasMovedSince(group, lostAt))),
           "RecoverableVmsRun",
           "%s could run on %s but is not running: %s"
               .formatted(machine, target, lastStatusMessage(group)));
@@ -335,7 +352,10 @@ public final class RescueRules {
     return excuses
         .tokenMissing(machine, target)
         .or(() -> excuses.addedAfterFencing(machine, target))
-        .or(() -> excuses.dependencyStopping(group, machine));
+        .or(
+            () ->
+                excuses.dependencyBlocked(
+                    group, machine, target, first -> disks(first).isPresent()));
   }
 
   private boolean runs(Machine machine) {

@@ -75,6 +75,16 @@ public final class StoredState {
     return isLeftBehind(group, machine.name());
   }
 
+  boolean hasPvcs(Machine machine, String site) {
+    return machine.claims().stream()
+        .allMatch(
+            pvc ->
+                world
+                    .at(site)
+                    .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), pvc)
+                    .isPresent());
+  }
+
   /** Whether the fence of this site lists the VM now. */
   boolean listed(String site, String namespace, String vm) {
     return world
