@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The control plane deletes and reverts nothing that a user made. */
-@Tag("groups")
+@Tag("resource-sync")
 class UserChangesTest {
 
   private static final int SCHEDULES = 50;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The group, the zone, a dry run and the failover say the same about a loss, and it is true. */
-@Tag("status")
+@Tag("data-loss")
 class DataLossE2E {
 
   /** DRBD counts whole blocks, and the simulated guest fills one with fewer writes than this. */

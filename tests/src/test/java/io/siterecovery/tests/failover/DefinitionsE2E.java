@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Definitions that a failover needs are copied to the other site in advance, and kept up to date.
  */
-@Tag("groups")
+@Tag("resource-sync")
 class DefinitionsE2E {
 
   private static final String NAMESPACE = "production";

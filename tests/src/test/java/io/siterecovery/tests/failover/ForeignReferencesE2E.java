@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The control plane does not use its own rights for what a user names in another namespace. */
-@Tag("groups")
+@Tag("resource-sync")
 class ForeignReferencesE2E {
 
   private static final String NETWORK =

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A VM is created again under its old names. Failovers must move its new disk. */
-@Tag("groups")
+@Tag("resource-sync")
 class RemadeDisksE2E {
 
   private static final String NAMESPACE = "production";

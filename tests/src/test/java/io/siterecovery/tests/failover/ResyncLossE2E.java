@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The active site is lost while the other one is still being resynced. */
-@Tag("site-loss")
+@Tag("data-loss")
 class ResyncLossE2E {
   private static final String VM = "tiebreaker-primary";
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What users create and edit at either site is neither deleted nor reverted. */
-@Tag("groups")
+@Tag("resource-sync")
 class UserChangesE2E {
 
   private static final String NAMESPACE = "production";

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * runs the other playbook.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("charts")
+@Tag("playbooks")
 class PlaybooksIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
