@@ -115,7 +115,9 @@ final class DiskRules {
   }
 
   private boolean isKeptReady(Group group, Machine machine) {
-    return truth.isMember(group, machine) && !truth.isLeftBehind(group, machine);
+    return !truth.hasNoValidSpec(group)
+        && truth.isMember(group, machine)
+        && !truth.isLeftBehind(group, machine);
   }
 
   /**
