@@ -323,6 +323,7 @@ public final class Schedule {
             "NoWritesWhenIdle",
             "the control plane is still writing long after everything has settled");
       }
+      oracle.end().setClockError(control.current().clockError());
       oracle.end().check();
       oracle.rescue().check();
       networks.ifPresent(changed -> changed.rules().checkEnd());

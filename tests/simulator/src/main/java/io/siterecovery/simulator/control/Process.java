@@ -49,6 +49,11 @@ public final class Process {
     return paused;
   }
 
+  /** How far its clock is ahead now, in microseconds. */
+  public long clockError() {
+    return clockOffset + (long) (agenda.micros() * (clockRate - 1));
+  }
+
   EventQueue agenda() {
     return agenda;
   }

@@ -15,6 +15,7 @@ public enum Excuse {
   QUORUM_AT_LOST_SITE("The active site can lose its quorum with the standby site"),
   WRITE_LOST_IN_CRASH("A crash can lose writes under protocol A"),
   OWNERSHIP_DELETED("Deleting a GroupOwnership can start a VM twice"),
+  CLOCK_AHEAD("The clocks of the control plane and Kafka must agree"),
   POWER_CONTESTED("Another tool keeps stopping a VM"),
   DEPENDENCY_DELETED("The boot order depends on the other VMs"),
   DEPENDENCY_BLOCKED("The boot order depends on the other VMs"),

@@ -3,6 +3,7 @@ package io.siterecovery.simulator.oracle;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
@@ -158,6 +159,14 @@ record Excuses(World world, StoredState truth) {
     return when(
         truth.heldAt(group, target) && !hasMovedSinceLoss && lacksQuorum,
         Excuse.QUORUM_AT_LOST_SITE);
+  }
+
+  /** A heartbeat lasts three seconds and comes every second, so it expires before the next one. */
+  static Optional<Excuse> clockAhead(long micros, Stored failover) {
+    return when(
+        micros >= 2 * EventQueue.SECOND
+            && failover.text("status", "message").contains("the control plane is behind"),
+        Excuse.CLOCK_AHEAD);
   }
 
   private boolean isOnAndUnfenced(Machine machine, String site) {
