@@ -58,9 +58,12 @@ record Excuses(World world, StoredState truth) {
    */
   Optional<Excuse> addedAfterFencing(Machine machine, String target) {
     boolean isSynced = vm(machine, target).isPresent() && truth.hasPvcs(machine, target);
+    String source = World.otherThan(target);
+    // If the source is lost, another failover must recover the VM.
+    boolean staysAtSource =
+        world.reaches(source) && !world.at(source).isOff() && isOnAndUnfenced(machine, source);
     return when(
-        truth.users().wasUnlistedAtFailover(machine)
-            && (!isSynced || isOnAndUnfenced(machine, World.otherThan(target))),
+        truth.users().wasUnlistedAtFailover(machine) && (!isSynced || staysAtSource),
         Excuse.ADDED_AFTER_FENCING);
   }
 
