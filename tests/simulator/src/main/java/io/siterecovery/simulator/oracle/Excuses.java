@@ -85,9 +85,9 @@ record Excuses(World world, StoredState truth) {
   }
 
   /**
-   * A node cannot reach the other nodes of the target. That is an excuse only if it has the newest
-   * data there, or if the others have rebooted and keep their start-up taint because they cannot
-   * see it.
+   * A node cannot reach the other nodes of the target. That is an excuse only if none of them can
+   * replace it: each has older data, has the same data and is not UpToDate, or has rebooted and
+   * keeps its start-up taint.
    */
   Optional<Excuse> survivorsCutOff(Machine machine, String target) {
     return when(
@@ -102,11 +102,13 @@ record Excuses(World world, StoredState truth) {
     return running.size() > 1
         && running.stream()
             .filter(Replica::isCutOffFromItsSite)
-            .anyMatch(
-                cut ->
-                    running.stream()
-                        .allMatch(
-                            r -> r.content() <= cut.content() || !world.hosts().isOpen(r.node())));
+            .anyMatch(cut -> running.stream().allMatch(r -> r.equals(cut) || !canReplace(r, cut)));
+  }
+
+  private boolean canReplace(Replica other, Replica cut) {
+    return world.hosts().isOpen(other.node())
+        && (other.content() > cut.content()
+            || (other.content() == cut.content() && other.upToDate()));
   }
 
   Optional<Excuse> writeLostInCrash(DrbdResource disk) {
