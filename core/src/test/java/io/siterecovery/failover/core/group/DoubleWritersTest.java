@@ -77,6 +77,16 @@ class DoubleWritersTest extends GroupScene {
     assertThat(advice()).isEqualTo("vm is being stopped on cluster1");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_guest_counts_until_it_has_shut_down(boolean vmStillExists) {
+    target.exists = vmStillExists;
+    target.vmRuns = false;
+    target.instanceDeleted = NOW;
+
+    assertThat(advice()).isEqualTo("vm is being stopped on cluster2");
+  }
+
   @Test
   void namesakes_with_disks_of_their_own_are_no_finding() {
     target.volumeHandle = "pvc-1/1";

@@ -400,7 +400,7 @@ public abstract class GroupScene {
                       pausedBy))
               : Optional.empty(),
           launchers,
-          exists ? List.of(disk()) : List.of(),
+          exists || instanceDeleted != null ? List.of(disk()) : List.of(),
           takenBy,
           Optional.ofNullable(vmDefinition)
               .filter(_ -> exists)

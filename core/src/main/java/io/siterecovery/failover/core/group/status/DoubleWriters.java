@@ -1,7 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
-import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
@@ -64,8 +63,12 @@ record DoubleWriters(GroupObservation observed) {
         .flatMap(vm -> candidate(vm, sites, replication).stream());
   }
 
+  /** A VMI that is being deleted counts too: its guest writes until it has shut down. */
   private static boolean runs(Site site, String vm) {
-    return site.member(vm).filter(member -> member.power() == Power.UP).isPresent();
+    return site.member(vm)
+        .flatMap(Member::instance)
+        .filter(vmi -> vmi.phase().equals("Running"))
+        .isPresent();
   }
 
   private Optional<Candidate> candidate(String vm, List<Site> sites, Replication replication) {
@@ -101,7 +104,13 @@ record DoubleWriters(GroupObservation observed) {
 
   private static Optional<ClusterId> stoppingAt(List<Site> sites, String vm) {
     return sites.stream()
-        .filter(site -> site.member(vm).filter(Member::halted).isPresent())
+        .filter(
+            site ->
+                site.member(vm)
+                    .filter(
+                        member ->
+                            member.halted() || (member.vm().isEmpty() && member.isTerminating()))
+                    .isPresent())
         .map(Site::cluster)
         .findFirst();
   }
