@@ -108,6 +108,8 @@ public enum FaultKind {
   NETWORKS,
   /** VMs have no scheduling preferences, so the control plane makes them prefer replicas. */
   PLACEMENT,
+  /** A user starts a VM at both sites on RWX disks while it is outside its group, and lists it. */
+  DOUBLES,
   /** Each disk has a replica at each site, and a tie-breaker on the quorum cluster. */
   THIRDSITE,
   /**

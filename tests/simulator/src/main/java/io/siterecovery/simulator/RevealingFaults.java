@@ -42,6 +42,8 @@ final class RevealingFaults {
           "operator",
           "outage-releases-no-boot",
           "broker,nodes",
+          "only-members-run-twice",
+          "doubles",
           "pods-are-not-exempt",
           "thirdsite,sites,emergencies,freezes");
 

@@ -109,7 +109,7 @@ public final class Schedule {
         world.letAgentsAct(deployment);
       }
     }
-    if (setting.chance(0.5)) {
+    if (setting.chance(0.5) || wanted.contains(FaultKind.DOUBLES)) {
       trace.log("", () -> "disks are RWX");
       world.add(Quirk.TWO_PRIMARIES);
     }
@@ -235,7 +235,12 @@ public final class Schedule {
         wanted.add(fault);
       }
     }
-    Stream.of(FaultKind.RESCUES, FaultKind.CHANGES, FaultKind.NETWORKS, FaultKind.PLACEMENT)
+    Stream.of(
+            FaultKind.RESCUES,
+            FaultKind.CHANGES,
+            FaultKind.NETWORKS,
+            FaultKind.PLACEMENT,
+            FaultKind.DOUBLES)
         .filter(allowed::contains)
         .forEach(wanted::add);
     return wanted;
@@ -267,6 +272,9 @@ public final class Schedule {
     }
     if (faults.has(FaultKind.MEMBERS)) {
       users.changeMembers();
+    }
+    if (faults.has(FaultKind.DOUBLES)) {
+      users.startTwice();
     }
     if (faults.has(FaultKind.CHANGES)) {
       changes.start();

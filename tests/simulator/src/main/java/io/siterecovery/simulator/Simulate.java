@@ -68,10 +68,11 @@ public final class Simulate implements Callable<Integer> {
         "Users edit and clone objects: changes.",
         "Groups use selectors, included resources, mapped networks and DNS names: networks.",
         "VMs are made to prefer their replicas: placement.",
+        "A VM is started at both sites before it joins its group: doubles.",
         "One replica at each site, in every seed: thirdsite (a tie-breaker on the quorum cluster), diskless (VMs also run on nodes without a replica), operator (the DRBD Operator's disks).",
         "Node agents alone, with arbitrary requests: requests.",
         "A ProtectionRequest, with any of the faults from calls to replication: protections.",
-        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, protections, thirdsite, diskless and operator)."
+        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, protections, thirdsite, diskless and operator)."
       })
   private @Nullable String faults;
 

@@ -51,13 +51,34 @@ final class VmOwners extends ScheduledActions {
         () -> {
           Group group = anyGroup();
           Machine machine = random.of(group.machines());
-          List<String> others =
-              group.members().stream().filter(name -> !name.equals(machine.name())).toList();
+          List<String> others = othersThan(machine, group);
           if (!others.isEmpty()) {
             list(group, others, () -> "removes " + machine + " from " + group);
             later(40, () -> list(group, group.members(), () -> "restores all members of " + group));
           }
         });
+  }
+
+  /**
+   * Starts a VM at the second site before its group lists it, so that no fence is in the way. Half
+   * of the users then notice their mistake.
+   */
+  void startTwice() {
+    Group group = anyGroup();
+    Machine machine = group.machines().getLast();
+    List<String> others = othersThan(machine, group);
+    if (!others.isEmpty()) {
+      list(group, others, () -> "removes " + machine + " from " + group);
+      power(USER, World.WEST, machine, true);
+      if (random.chance(0.5)) {
+        later(30, () -> power(USER, World.WEST, machine, false));
+      }
+      later(20, () -> list(group, group.members(), () -> "restores all members of " + group));
+    }
+  }
+
+  private static List<String> othersThan(Machine machine, Group group) {
+    return group.members().stream().filter(name -> !name.equals(machine.name())).toList();
   }
 
   private void list(Group group, List<String> members, Supplier<String> what) {

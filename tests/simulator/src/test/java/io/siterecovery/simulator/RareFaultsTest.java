@@ -1,5 +1,6 @@
 package io.siterecovery.simulator;
 
+import io.siterecovery.simulator.oracle.Excuse;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,15 @@ class RareFaultsTest {
   @Test
   void nor_while_vms_leave_their_groups_and_come_back() {
     holds(FaultKind.MEMBERS);
+  }
+
+  @Test
+  void a_vm_that_runs_at_both_sites_before_it_joins_is_reported() {
+    Workers.check(
+        SCHEDULES,
+        FaultKind.parse("doubles,calls,watches,topics,crashes,agents,stubborn"),
+        "",
+        Excuse.WAITS_TO_JOIN);
   }
 
   private static void holds(FaultKind fault) {

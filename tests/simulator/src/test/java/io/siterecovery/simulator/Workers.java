@@ -26,8 +26,9 @@ final class Workers {
    * the same result.
    *
    * @param mutant empty for no planted bug
+   * @param provoked situations that these faults are meant to cause, which must then be common
    */
-  static Tally check(int schedules, Set<FaultKind> faults, String mutant) {
+  static Tally check(int schedules, Set<FaultKind> faults, String mutant, Excuse... provoked) {
     Tally tally = new Tally();
     List<String> broken = new ArrayList<>();
     ALL.run(
@@ -46,10 +47,13 @@ final class Workers {
         });
     assertThat(broken).isEmpty();
     assertThat(tally.schedules()).isEqualTo(schedules);
+    int rare = 2 + schedules * MAX_EXCUSED_PERCENT / 100;
     for (Excuse excuse : Excuse.values()) {
-      assertThat(tally.ended(excuse.label()))
-          .as(excuse.label())
-          .isLessThanOrEqualTo(2 + schedules * MAX_EXCUSED_PERCENT / 100);
+      if (List.of(provoked).contains(excuse)) {
+        assertThat(tally.ended(excuse.label())).as(excuse.label()).isGreaterThan(rare);
+      } else {
+        assertThat(tally.ended(excuse.label())).as(excuse.label()).isLessThanOrEqualTo(rare);
+      }
     }
     return tally;
   }

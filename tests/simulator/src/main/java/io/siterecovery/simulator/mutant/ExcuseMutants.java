@@ -10,7 +10,6 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.simulator.mutant.AlteredDecisions.Step;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Bugs in which the control plane writes its own excuse, or writes nothing. */
 final class ExcuseMutants {
@@ -26,16 +25,12 @@ final class ExcuseMutants {
             (observed, actions) -> observed.ownership().isEmpty() ? List.of() : actions),
         Mutant.deciding(
             "only-members-run-twice",
-            "only the members of a group with an active site are checked for two writers",
+            "only the members of a group are checked for two writers",
             original ->
                 AlteredDecisions.withGroupObservation(original, ExcuseMutants::onlyMembers)));
   }
 
   private static GroupObservation onlyMembers(GroupObservation observed) {
-    if (observed.ownership().flatMap(current -> current.ownership().owner().home()).isEmpty()) {
-      return RecordCopy.with(
-          observed, GroupObservation::replication, observed.replication().of(Set.of()));
-    }
     DeploymentRestrictions all = observed.restrictions();
     return RecordCopy.with(
         observed,

@@ -104,7 +104,8 @@ final class BootRules {
         .filter(guest -> guest.hasRun() && !guest.isOff() && !isExcused(site, guest))
         .forEach(
             guest ->
-                found.accept(
+                found.unless(
+                    truth.excuses().startedAtTarget(guest.machine(), World.otherThan(site)),
                     "BootOrder",
                     change.author().who()
                         + " stopped "

@@ -9,9 +9,9 @@ import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -22,12 +22,12 @@ final class DiskRules {
 
   private final World world;
   private final StoredState truth;
-  private final BiConsumer<String, String> found;
+  private final Violations found;
 
   /** VMs that the control plane last started when it knew none of their new disks. */
   private final Set<Machine> startedUninformed = new HashSet<>();
 
-  DiskRules(World world, StoredState truth, BiConsumer<String, String> found) {
+  DiskRules(World world, StoredState truth, Violations found) {
     this.world = world;
     this.truth = truth;
     this.found = found;
@@ -169,15 +169,21 @@ final class DiskRules {
         if (truth.users().hasDeletedPvcOf(machine) && isGoneAtActiveSite(group, machine, claim)) {
           continue;
         }
-        Stream.of(World.EAST, World.WEST)
-            .flatMap(site -> world.volume(site, machine, claim).stream())
-            .filter(volume -> !volume.equals(disk) && isKeptReady(group, machine))
-            .findFirst()
-            .ifPresent(
-                volume ->
-                    found.accept(
-                        "StartsOnLatestDisk",
-                        "PVC %s refers to %s, but its VM uses %s".formatted(claim, volume, disk)));
+        for (String site : List.of(World.EAST, World.WEST)) {
+          world
+              .volume(site, machine, claim)
+              .filter(volume -> !volume.equals(disk) && isKeptReady(group, machine))
+              .ifPresent(
+                  volume ->
+                      found.unless(
+                          truth
+                              .excuses()
+                              .waitsToJoin(group, machine, World.otherThan(site))
+                              .filter(_ -> truth.heldAt(group, site)),
+                          "StartsOnLatestDisk",
+                          "PVC %s refers to %s, but its VM uses %s"
+                              .formatted(claim, volume, disk)));
+        }
       }
     }
   }

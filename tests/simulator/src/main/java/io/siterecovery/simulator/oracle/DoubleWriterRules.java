@@ -69,7 +69,9 @@ public final class DoubleWriterRules {
   }
 
   private boolean mustBeReported(Group group, Machine machine) {
-    List<Guest> writers = world.guests(machine).filter(Guest::canWrite).toList();
+    // A pod that the start guard holds has opened its disks, but has no guest that could write.
+    List<Guest> writers =
+        world.guests(machine).filter(Guest::hasRun).filter(Guest::canWrite).toList();
     return writers.size() > 1
         && machine.claims().stream()
             .anyMatch(pvc -> writers.getFirst().disk(pvc).equals(writers.getLast().disk(pvc)))

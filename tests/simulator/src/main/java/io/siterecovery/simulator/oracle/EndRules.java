@@ -222,6 +222,9 @@ public final class EndRules {
     return truth.isDefined(group)
         && !truth.isInvalid(group)
         && !isSplit(group)
+        // A guest that ignores its shutdown still writes.
+        && members(group).stream()
+            .noneMatch(vm -> world.guests(vm).filter(Guest::canWrite).count() > 1)
         && !truth.users().hasReset(group)
         && members(group).stream().flatMap(world::guests).anyMatch(Guest::isRunning);
   }

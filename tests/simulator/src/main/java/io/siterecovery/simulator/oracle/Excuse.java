@@ -12,6 +12,7 @@ public enum Excuse {
   TOKEN_MISSING("A VM without its fencing token is not recovered"),
   SURVIVORS_CUT_OFF("The surviving site's nodes are cut off from each other"),
   REPLICAS_LOOK_EQUAL("The surviving site's nodes are cut off from each other"),
+  RESYNCED_LATE("The surviving site's nodes are cut off from each other"),
   QUORUM_AT_LOST_SITE("The active site can lose its quorum with the standby site"),
   WRITE_LOST_IN_CRASH("A crash can lose writes under protocol A"),
   OWNERSHIP_DELETED("Deleting a GroupOwnership can start a VM twice"),

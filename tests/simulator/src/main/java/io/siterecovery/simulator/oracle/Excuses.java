@@ -54,6 +54,17 @@ record Excuses(World world, StoredState truth) {
   }
 
   /**
+   * A user started the VM at a failover's target before it was fenced there, so it has not joined.
+   */
+  Optional<Excuse> startedAtTarget(Machine machine, String target) {
+    return when(
+        truth.users().hasStarted(machine, target)
+            && hasNoToken(machine, target)
+            && isOnAndUnfenced(machine, target),
+        Excuse.WAITS_TO_JOIN);
+  }
+
+  /**
    * A user listed the VM after its group had begun to leave, so it was not synced or not stopped.
    */
   Optional<Excuse> addedAfterFencing(Machine machine, String target) {
@@ -73,15 +84,15 @@ record Excuses(World world, StoredState truth) {
    * source.
    */
   Optional<Excuse> tokenMissing(Machine machine, String target) {
-    boolean hasNoToken =
-        vm(machine, target).filter(vm -> vm.annotation(ApiGroups.CLAIM).isEmpty()).isPresent();
+    boolean isCaused =
+        truth.users().hasUnmarked(machine) || truth.users().wasUnlistedAtFailover(machine);
+
     boolean looksAlive =
         world
             .at(World.otherThan(target))
             .get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, machine.namespace(), machine.name())
             .isPresent();
-    return when(
-        truth.users().hasUnmarked(machine) && hasNoToken && looksAlive, Excuse.TOKEN_MISSING);
+    return when(isCaused && hasNoToken(machine, target) && looksAlive, Excuse.TOKEN_MISSING);
   }
 
   /**
@@ -135,11 +146,11 @@ record Excuses(World world, StoredState truth) {
   }
 
   /**
-   * A VM that must start first has a guest that takes minutes to shut down, or has been started on
-   * disks that have a fault.
+   * A VM that must start first has a guest that takes minutes to shut down. Or it has been started,
+   * but its disks have a fault or its old VMI is on a dead node.
    */
   Optional<Excuse> dependencyBlocked(
-      Group group, Machine machine, String target, Predicate<Machine> hasDiskFault) {
+      Group group, Machine machine, String target, Predicate<Machine> cannotStart) {
     return when(
         group.machines().stream()
             .filter(machine::comesAfter)
@@ -147,7 +158,7 @@ record Excuses(World world, StoredState truth) {
             .anyMatch(
                 first ->
                     world.guests(first).anyMatch(guest -> guest.isStubborn() && !guest.isOff())
-                        || (isOnAndUnfenced(first, target) && hasDiskFault.test(first))),
+                        || (isOnAndUnfenced(first, target) && cannotStart.test(first))),
         Excuse.DEPENDENCY_BLOCKED);
   }
 
@@ -172,6 +183,10 @@ record Excuses(World world, StoredState truth) {
         micros >= 2 * EventQueue.SECOND
             && failover.text("status", "message").contains("the control plane is behind"),
         Excuse.CLOCK_AHEAD);
+  }
+
+  private boolean hasNoToken(Machine machine, String site) {
+    return vm(machine, site).filter(vm -> vm.annotation(ApiGroups.CLAIM).isEmpty()).isPresent();
   }
 
   private boolean isOnAndUnfenced(Machine machine, String site) {

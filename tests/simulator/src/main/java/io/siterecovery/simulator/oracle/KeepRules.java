@@ -79,7 +79,7 @@ final class KeepRules {
     String what = change.author().who() + " deleted " + key + " on " + site;
     if (!truth.users().isMadeByControlPlane(gone) && !isException(gone)) {
       found.accept("UserObjectsAreKept", what + ", which it did not create");
-    } else if (isLastCopy(key, site)) {
+    } else if (isLastCopy(key, site) && !isOfReplacedDisk(gone, site)) {
       found.accept("LastCopiesAreKept", what + ", although a user has deleted its original");
     } else if (key.kind().equals(ResourceKind.PROTECTION_GROUP)
         && world.layout().groups().stream()
@@ -98,6 +98,17 @@ final class KeepRules {
                 ResourceKind.PERSISTENT_VOLUME_CLAIM,
                 ResourceKind.PERSISTENT_VOLUME)
             .contains(key.kind());
+  }
+
+  /** The PVC of this name at the other site still exists, and is bound to another volume. */
+  private boolean isOfReplacedDisk(Stored copy, String site) {
+    String volume = copy.text("spec", "volumeName");
+    return world
+        .at(World.otherThan(site))
+        .get(copy.key())
+        .map(pvc -> pvc.text("spec", "volumeName"))
+        .filter(other -> !other.isEmpty() && !volume.isEmpty() && !other.equals(volume))
+        .isPresent();
   }
 
   private void replaced(Change change, Stored before) {

@@ -201,7 +201,8 @@ public final class Oracle {
     for (DrbdResource resource : world.resources().values()) {
       for (DrbdResource.OlderStart start : resource.olderStarts()) {
         foundUnless(
-            Excuses.when(start.looksEqual(), Excuse.REPLICAS_LOOK_EQUAL),
+            Excuses.when(start.looksEqual(), Excuse.REPLICAS_LOOK_EQUAL)
+                .or(() -> Excuses.when(start.resyncedLate(), Excuse.RESYNCED_LATE)),
             "StartsOnNewestReplica",
             "a VM started from older data: " + start.disks());
       }

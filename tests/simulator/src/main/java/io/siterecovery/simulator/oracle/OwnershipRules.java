@@ -173,6 +173,11 @@ final class OwnershipRules {
   private void granted(Group group, List<Machine> machines, String from, String to) {
     boolean excused = writes.disturbed(group, from);
     for (Machine machine : machines) {
+      Optional<Excuse> unjoined = truth.excuses().startedAtTarget(machine, to);
+      if (unjoined.isPresent()) {
+        found.unless(unjoined, "SingleWriter", machine + " takes no part in the transfer to " + to);
+        continue;
+      }
       world
           .guests(machine)
           .filter(g -> g.site().equals(from) && !g.isOff())

@@ -355,7 +355,10 @@ public final class RescueRules {
         .or(
             () ->
                 excuses.dependencyBlocked(
-                    group, machine, target, first -> disks(first).isPresent()));
+                    group,
+                    machine,
+                    target,
+                    first -> disks(first).isPresent() || hasDiedAtTarget(first)));
   }
 
   private boolean runs(Machine machine) {
@@ -396,10 +399,14 @@ public final class RescueRules {
     }
     // The VMI of this name remains until the host is back, or until Kubernetes is told that the
     // host is off.
-    if (world.kubeVirt(target).guest(machine).filter(Guest::isOff).isPresent()) {
+    if (hasDiedAtTarget(machine)) {
       return Optional.of("its host failed while it was running there");
     }
     return undefined(machine).or(() -> oldClaims(machine)).or(() -> disks(machine));
+  }
+
+  private boolean hasDiedAtTarget(Machine machine) {
+    return world.kubeVirt(target).guest(machine).filter(Guest::isOff).isPresent();
   }
 
   private boolean lockedBefore(Group group) {

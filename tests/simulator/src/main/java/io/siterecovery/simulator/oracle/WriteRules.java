@@ -11,6 +11,7 @@ import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
+import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
@@ -39,6 +40,10 @@ final class WriteRules {
   private final Map<Group, Map<Long, Owner>> holders = new HashMap<>();
   private final Map<String, FencingToken> highest = new HashMap<>();
   private final Map<String, Long> desiredStopped = new HashMap<>();
+
+  /** The group objects that a user has set to stopped and that still say so, by cluster. */
+  private final Map<String, Set<ObjectKey>> keptStopped = new HashMap<>();
+
   private final Set<String> everFenced = new HashSet<>();
   private final Map<Group, Set<String>> disturbed = new HashMap<>();
   private final Set<String> unpreventable = new HashSet<>();
@@ -83,6 +88,12 @@ final class WriteRules {
         change.before() != null && change.before().text("spec", "desiredState").equals("stopped");
     if ((stopped || was) && change.author().human()) {
       desiredStopped.put(change.key().name(), this.now.getAsLong());
+    }
+    Set<ObjectKey> kept = keptStopped.computeIfAbsent(change.server().name(), _ -> new HashSet<>());
+    if (now == null || !now.text("spec", "desiredState").equals("stopped")) {
+      kept.remove(change.key());
+    } else if (!was && change.author().human()) {
+      kept.add(change.key());
     }
   }
 
@@ -214,7 +225,11 @@ final class WriteRules {
    */
   private void stopped(String site, Group group, Optional<Ownership> ownership, Change change) {
     Long desired = desiredStopped.get(group.name());
-    boolean desiredState = desired != null && now.getAsLong() - desired < STALE;
+    boolean desiredState =
+        (desired != null && now.getAsLong() - desired < STALE)
+            || Stream.of(site, World.QUORUM)
+                .flatMap(cluster -> keptStopped.getOrDefault(cluster, Set.of()).stream())
+                .anyMatch(key -> StoredState.isOf(group, key));
     // The active site has changed since the token was written, and the new token has not
     // arrived there yet.
     boolean heldHere =

@@ -32,8 +32,10 @@ public final class DrbdResource {
    *
    * @param looksEqual whether the newer disk has no data generation of its own, because the source
    *     had lost both before it noticed either loss
+   * @param resyncedLate whether the newer disk was still Inconsistent when the older one was
+   *     promoted
    */
-  public record OlderStart(String disks, boolean looksEqual) {}
+  public record OlderStart(String disks, boolean looksEqual, boolean resyncedLate) {}
 
   /** In milliseconds. A user may have requested a failover by then, and a failover waits 30 s. */
   private static final int MAX_DOUBT = 25_000;
@@ -263,7 +265,9 @@ public final class DrbdResource {
    * failed before it noticed the cut, no report can tell the two disks apart.
    */
   private void recordOlderStart(Replica replica) {
-    diskless.olderStart(replica).ifPresent(start -> olderStarts.add(new OlderStart(start, false)));
+    diskless
+        .olderStart(replica)
+        .ifPresent(start -> olderStarts.add(new OlderStart(start, false, false)));
     replicas.stream()
         .filter(_ -> replica.farCut && replica.disk == DiskState.UP_TO_DATE)
         .filter(_ -> !has(Quirk.NOTICES_LATE) || replica.knownToLack > replica.content)
@@ -274,7 +278,8 @@ public final class DrbdResource {
             other ->
                 new OlderStart(
                     replica.described() + ", and " + other.described(),
-                    has(Quirk.NOTICES_LATE) && other.precedes(replica)))
+                    has(Quirk.NOTICES_LATE) && other.precedes(replica),
+                    replica.forced && replica.incompleteAtPromotion.contains(other)))
         .forEach(olderStarts::add);
   }
 

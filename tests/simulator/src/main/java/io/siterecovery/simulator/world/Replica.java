@@ -63,6 +63,9 @@ public final class Replica {
   /** Whether it was promoted by force and has had no connection since. */
   boolean forced;
 
+  /** The replicas that were Inconsistent at its last forced promotion, and so were no choice. */
+  List<Replica> incompleteAtPromotion = List.of();
+
   DiskState disk = DiskState.UP_TO_DATE;
 
   /** When the disk was last up to date, if it no longer is; 0 if it never was. */
