@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -75,6 +76,10 @@ class GroupResolverTest {
           -          | b invalid       | -              | east    | Invalid           | - -
           c invalid  | a copy quorum   | b copy quorum  | east    | StandIn quorum b  | COPY COPY
           c invalid  | -               | a copy         | east    | Invalid           | - COPY
+          # The original was recreated or restored. Only a stray leaves it a VM in this namespace.
+          c stray    | -               | a copy quorum old | east | StandIn quorum a  | - COPY
+          c stray    | -               | a copy old        | east | Invalid           | - COPY
+          c invalid  | -               | a copy quorum old | east | Invalid           | - COPY
           # The deployment releases the group.
           -          | a               | a copy         | leaving | Absent            | - COPY
           a          | a copy          | a copy clone   | leaving | Absent            | COPY -
@@ -140,11 +145,14 @@ class GroupResolverTest {
     }
     if (cell.contains("copy")) {
       boolean ofQuorum = cell.contains("quorum");
-      annotations.put(ApiGroups.COPY_OF, ofQuorum ? "quorum" : "east");
+      String original = ofQuorum ? "quorum" : "east";
+      annotations.put(ApiGroups.COPY_OF, cell.contains("old") ? "deleted" : original);
       annotations.put(ApiGroups.COPIED_FROM, ofQuorum ? "quorum/quorum" : "east");
     }
     ProtectionGroupSpec spec =
-        spec(cell.substring(0, 1), cell.contains("invalid") ? "foreign" : "shop");
+        cell.contains("stray")
+            ? spec(cell.substring(0, 1), "shop", "foreign")
+            : spec(cell.substring(0, 1), cell.contains("invalid") ? "foreign" : "shop");
     CustomResourceFact fact =
         new CustomResourceFact(
             GroupScene.meta(cluster, annotations),
@@ -155,8 +163,13 @@ class GroupResolverTest {
         .parse(fact, cluster.equals("quorum") ? null : "shop");
   }
 
-  private static ProtectionGroupSpec spec(String vm, String namespace) {
+  private static ProtectionGroupSpec spec(String vm, String... namespaces) {
     return new ProtectionGroupSpec(
-        List.of(new Member(vm, namespace, null, null)), "running", null, null, null, null);
+        Stream.of(namespaces).map(in -> new Member(vm, in, null, null)).toList(),
+        "running",
+        null,
+        null,
+        null,
+        null);
   }
 }

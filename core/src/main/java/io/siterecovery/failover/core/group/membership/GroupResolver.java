@@ -178,9 +178,21 @@ public record GroupResolver(
         .flatMap(
             invalid ->
                 copies()
-                    .filter(copy -> copy.isOf(invalid.meta().uid()))
+                    .filter(
+                        copy -> copy.isOf(invalid.meta().uid()) || isOfPredecessor(copy, invalid))
                     .min(Comparator.comparing(SpecReconciliation::isAsCopied))
                     .map(copy -> lastValid(Optional.empty(), invalid, copy)));
+  }
+
+  /**
+   * An original that was recreated or restored has a new UID, while its copies keep the old one. It
+   * is still the same group if it lists a VM of their namespace.
+   */
+  private boolean isOfPredecessor(Copy copy, Copy original) {
+    return quorum.isInvalid()
+        && CopyOrigin.isOfQuorum(copy)
+        && original.spec().virtualMachines().stream()
+            .anyMatch(vm -> group.namespace().equals(vm.namespace()));
   }
 
   private Optional<Definition> lastValidAt(ClusterState site) {
