@@ -1,6 +1,7 @@
 package io.siterecovery.simulator.oracle;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -97,13 +98,27 @@ record Excuses(World world, StoredState truth) {
 
   /**
    * A node cannot reach the other nodes of the target. That is an excuse only if none of them can
-   * replace it: each has older data, has the same data and is not UpToDate, or has rebooted and
-   * keeps its start-up taint.
+   * replace it: each has older data, has the same data and is not UpToDate or lacks the node's
+   * quorum, or has rebooted and keeps its start-up taint.
    */
   Optional<Excuse> survivorsCutOff(Machine machine, String target) {
     return when(
         machine.claims().stream()
             .anyMatch(pvc -> needsCutOffNode(world.disk(machine, pvc), target)),
+        Excuse.SURVIVORS_CUT_OFF);
+  }
+
+  /** A cut-off node of the target is Outdated, and the refusal names it. */
+  Optional<Excuse> outdatedSurvivorCutOff(Machine machine, String target, String message) {
+    return when(
+        machine.claims().stream()
+            .flatMap(pvc -> world.disk(machine, pvc).replicas().stream())
+            .filter(
+                r ->
+                    r.site().equals(target)
+                        && r.isCutOffFromItsSite()
+                        && r.disk() == DiskState.OUTDATED)
+            .anyMatch(r -> message.contains(r.node() + " is Outdated")),
         Excuse.SURVIVORS_CUT_OFF);
   }
 
@@ -119,7 +134,9 @@ record Excuses(World world, StoredState truth) {
   private boolean canReplace(Replica other, Replica cut) {
     return world.hosts().isOpen(other.node())
         && (other.content() > cut.content()
-            || (other.content() == cut.content() && other.upToDate()));
+            || (other.content() == cut.content()
+                && other.upToDate()
+                && (other.hasQuorum() || !cut.hasQuorum())));
   }
 
   Optional<Excuse> writeLostInCrash(DrbdResource disk) {

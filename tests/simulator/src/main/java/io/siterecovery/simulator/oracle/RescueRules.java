@@ -265,9 +265,7 @@ public final class RescueRules {
     boolean isAlreadyThere =
         failover.text("status", "operation", "refusalReason").equals("AlreadyThere");
     found.unless(
-        truth
-            .excuses()
-            .survivorsCutOff(machine, target)
+        survivorsCutOff(machine, failover.text("status", "message"))
             .or(
                 () ->
                     truth.excuses().addedAfterFencing(machine, target).filter(_ -> isAlreadyThere)),
@@ -308,7 +306,7 @@ public final class RescueRules {
     if (time.getAsLong() - since > SOON) {
       found.unless(
           whyNotStarted(group, machine)
-              .or(() -> truth.excuses().survivorsCutOff(machine, target))
+              .or(() -> survivorsCutOff(machine, lastStatusMessage(group)))
               .or(
                   () ->
                       truth
@@ -345,6 +343,14 @@ public final class RescueRules {
               .formatted(
                   group, target, (time.getAsLong() - since) / EventQueue.SECOND, machine.name()));
     }
+  }
+
+  private Optional<Excuse> survivorsCutOff(Machine machine, String message) {
+    Excuses excuses = truth.excuses();
+    return excuses
+        .survivorsCutOff(machine, target)
+        // Without other faults, the agents' reports show that another replica is as recent.
+        .or(() -> excuses.outdatedSurvivorCutOff(machine, target, message).filter(_ -> !wasCalm));
   }
 
   private Optional<Excuse> whyNotStarted(Group group, Machine machine) {
@@ -420,7 +426,7 @@ public final class RescueRules {
                     .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
                     .filter(f -> f.uid().equals(lock.uid()))
                     .findFirst())
-        .filter(f -> made(f) < began)
+        .filter(f -> made(original(f)) < began)
         .filter(
             f ->
                 !f.text("spec", "failoverType").equals("emergency")
@@ -529,6 +535,14 @@ public final class RescueRules {
         .max((a, b) -> Long.compare(made(a), made(b)))
         .map(f -> f.key().name() + " " + f.text("status", "message"))
         .orElse("no failover was requested");
+  }
+
+  /** A Failover that a user creates at a site reaches the quorum cluster later, as a copy. */
+  private Stored original(Stored failover) {
+    String[] name = failover.key().name().split("\\.", 3);
+    return name.length == 3 && List.of(World.EAST, World.WEST).contains(name[0])
+        ? world.at(name[0]).get(ResourceKind.FAILOVER, name[1], name[2]).orElse(failover)
+        : failover;
   }
 
   private static long made(Stored failover) {

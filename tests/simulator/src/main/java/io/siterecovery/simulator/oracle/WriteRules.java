@@ -212,6 +212,21 @@ final class WriteRules {
         .map(_ -> Excuse.OWNERSHIP_DELETED);
   }
 
+  /**
+   * A failover had set the source to stopped, and lost its GroupOwnership before it could undo
+   * that.
+   */
+  private Optional<Excuse> deletedWhileLeaving(Group group, String site, FencingToken token) {
+    return Excuses.when(
+        deletions.stream()
+            .filter(d -> d.group().equals(group))
+            .map(Deletion::ownership)
+            .filter(o -> o.epoch() + 1 == token.epoch())
+            .anyMatch(
+                o -> o.owner() instanceof Owner.Moving(var from, _) && from.name().equals(site)),
+        Excuse.OWNERSHIP_DELETED);
+  }
+
   private static FencingToken claimed(Change change) {
     Stored now = change.now();
     return (now == null
@@ -240,11 +255,12 @@ final class WriteRules {
     if (unclaimed || (heldHere && !desiredState)) {
       found.unless(
           ownershipDeleted(
-              group,
-              o ->
-                  o.epoch() == claimed(change).epoch()
-                      && !(o.owner() instanceof Owner.Unclaimed)
-                      && (desiredState || !o.owner().isAt(new ClusterId(site)))),
+                  group,
+                  o ->
+                      o.epoch() == claimed(change).epoch()
+                          && !(o.owner() instanceof Owner.Unclaimed)
+                          && (desiredState || !o.owner().isAt(new ClusterId(site))))
+              .or(() -> deletedWhileLeaving(group, site, claimed(change))),
           "FencingComesFirst",
           change.author().who()
               + " stopped "
