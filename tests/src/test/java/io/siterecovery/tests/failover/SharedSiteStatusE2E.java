@@ -210,8 +210,12 @@ class SharedSiteStatusE2E {
     views.expect("the site is lost", 0, "SiteDown", "SiteDown");
     assertThat(views.pgctl.type("status").text())
         .startsWith("✗ cluster1 is down, with 4 VMs in 2 deployments");
-    assertThat(views.console("").path("banner").asText())
-        .contains("4 protected VMs must be recovered");
+    // Each deployment notices the loss by itself.
+    views.sample(
+        "the banner counts both deployments",
+        () ->
+            assertThat(views.console("").path("banner").asText())
+                .contains("4 protected VMs must be recovered"));
     assertThat(views.follow("failover --all --from cluster1 --emergency"))
         .as("the retired node is no obstacle")
         .containsPattern("production/shop +prod +1 ready +none")
