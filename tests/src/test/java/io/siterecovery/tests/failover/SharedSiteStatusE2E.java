@@ -210,7 +210,7 @@ class SharedSiteStatusE2E {
     views.expect("the site is lost", 0, "SiteDown", "SiteDown");
     assertThat(views.pgctl.type("status").text())
         .startsWith("✗ cluster1 is down, with 4 VMs in 2 deployments");
-    // Each deployment notices the loss by itself.
+    // Each deployment detects the site loss independently.
     views.sample(
         "the banner counts both deployments",
         () ->

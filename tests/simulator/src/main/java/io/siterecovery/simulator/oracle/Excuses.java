@@ -86,7 +86,10 @@ record Excuses(World world, StoredState truth) {
    */
   Optional<Excuse> tokenMissing(Machine machine, String target) {
     boolean isCaused =
-        truth.users().hasUnmarked(machine) || truth.users().wasUnlistedAtFailover(machine);
+        truth.users().hasUnmarked(machine)
+            // It left after the failover had halted it. Any other late VM must be recovered.
+            || (truth.users().wasUnlistedAtFailover(machine)
+                && vm(machine, World.otherThan(target)).filter(WriteRules::halted).isPresent());
 
     boolean looksAlive =
         world

@@ -12,9 +12,11 @@ import io.siterecovery.simulator.world.World;
 import io.siterecovery.simulator.world.WriteLog.Missing;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -40,6 +42,8 @@ final class LossRules {
    * @param atLeast what the target's best replica lacked then
    */
   private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast) {}
+
+  private final Set<Transfer> caughtUp = new HashSet<>();
 
   /** Since when each group's status has understated the data at risk. */
   private final Map<Group, Long> understatedSince = new HashMap<>();
@@ -72,6 +76,17 @@ final class LossRules {
         .orElse(transfer.atLeast());
   }
 
+  /** The source has returned and delivered its writes before the VM started, so none is lost. */
+  private boolean hasCaughtUp(Transfer transfer) {
+    world
+        .kubeVirt(transfer.to())
+        .guest(transfer.vm())
+        .filter(guest -> guest.hasBootedFrom(transfer.disk()))
+        .filter(guest -> guest.missed(transfer.disk(), transfer.head()).bytes() == 0)
+        .ifPresent(_ -> caughtUp.add(transfer));
+    return caughtUp.contains(transfer);
+  }
+
   private Missing missing(Group group, List<Machine> machines, String from, String to) {
     return machines.stream()
         .filter(machine -> truth.isMember(group, machine))
@@ -89,6 +104,7 @@ final class LossRules {
         change.before() != null && !change.before().text("status", "state").isEmpty();
     Missing missing =
         transfers.getOrDefault(failover.uid(), List.of()).stream()
+            .filter(transfer -> !hasCaughtUp(transfer))
             .map(transfer -> hadEnded ? transfer.atLeast() : lost(transfer))
             .reduce(Missing.NOTHING, Missing::plus);
     JsonNode loss = failover.at("status", "dataLoss");

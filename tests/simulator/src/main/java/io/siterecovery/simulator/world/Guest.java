@@ -117,6 +117,10 @@ public final class Guest {
     return false;
   }
 
+  public boolean hasBootedFrom(DrbdResource disk) {
+    return startedFrom.containsKey(disk);
+  }
+
   /** The writes up to {@code head} that the guest did not find on the disk when it booted. */
   public WriteLog.Missing missed(DrbdResource disk, long head) {
     return disk.missing(head, startedFrom.getOrDefault(disk, head));
