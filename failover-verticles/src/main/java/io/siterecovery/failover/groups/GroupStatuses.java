@@ -52,6 +52,12 @@ final class GroupStatuses {
   /** Delay while the status waits for heartbeats. It must not keep step with them. */
   private static final Duration HEARTBEAT_DELAY = Duration.ofMillis(700);
 
+  /**
+   * How long a status waits for the view to catch up. Late heartbeats leave the view behind for a
+   * part of each second, and every attempt can fall into that part.
+   */
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+
   /** Backoff factor for each further intermediate status of a group. */
   private static final int BACKOFF_FACTOR = 10;
 
@@ -166,7 +172,7 @@ final class GroupStatuses {
     if (latest == null || now.isBefore(latest.due())) {
       return Optional.ofNullable(latest).map(DueStatus::due);
     }
-    if (views.lag().isBrieflyBehind(now)) {
+    if (views.lag().isBrieflyBehind(now) && now.isBefore(latest.since().plus(CATCH_UP_TIMEOUT))) {
       return postpone(group, latest, now.plus(ALL_GROUPS_DELAY));
     }
     boolean moves = views.isInOperation(group);

@@ -11,6 +11,8 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.events.drbd.RoutedBeats;
+import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
@@ -82,6 +84,27 @@ class GroupStatusesTest {
     statuses.enqueue(GROUP);
     time.pass(Duration.ofSeconds(1));
     assertThat(composed).hasSize(2);
+  }
+
+  /** Each heartbeat arrives 2.5 s old, so the view is behind for the second half of each second. */
+  @Test
+  void a_view_that_is_behind_at_every_attempt_delays_it_by_ten_seconds() {
+    listed("east", true);
+    listed("west", true);
+    view.lag().start(START);
+
+    for (int second = 0; second < 30; second++) {
+      Instant now = START.plusSeconds(second);
+      RoutedBeat heartbeat = new RoutedBeat(second, now.minusMillis(2500), "run", 1, true, null);
+      view.lag().onHeartbeats(new RoutedBeats("west", "id", Map.of("node", heartbeat)), now);
+      time.pass(Duration.ofMillis(600));
+      if (second == 0) {
+        statuses.enqueue(GROUP);
+      }
+      time.pass(Duration.ofMillis(400));
+    }
+
+    assertThat(composed).first().isEqualTo(START.plusMillis(10_700));
   }
 
   /** The group never gets a GroupOwnership in this test, so work on it never ends. */
