@@ -131,6 +131,8 @@ public final class FailoverPolicy {
               new FailureCause.SourceLost(accepted.group(), accepted.source(), accepted.target()));
       case Closing s -> awaitFence(s, ownership);
       case StoppingVms s -> awaitStop(s, ownership);
+      case Proving _, AwaitingOperator _ when hasFrozenVmAtSource() ->
+          moveTo(new StoppingVms(accepted, stopDeadline(accepted.deadline())));
       case Proving s ->
           inCurrentTopics(s, s.proofFrom(), () -> verificationSteps.verify(s, ownership));
       case AwaitingOperator s ->
@@ -360,6 +362,19 @@ public final class FailoverPolicy {
       effects.add(new SetDesiredState(accepted.source(), false));
     }
     return new Decision(s, effects);
+  }
+
+  /**
+   * Whether a VM that joined the group after the others had stopped cannot stop, because DRBD has
+   * suspended its I/O. No VM can be verified while it runs. Only {@code StoppingVms} says how to
+   * release its disks, and can leave it behind.
+   */
+  private boolean hasFrozenVmAtSource() {
+    return accepted.isEmergency()
+        && !observed.isPast(accepted.deadline())
+        && observed.source().reachable()
+        && !observed.source().allStopped()
+        && PendingCommands.frozenSource(accepted, observed).isPresent();
   }
 
   private List<NotRecovered> notStopped() {

@@ -203,6 +203,26 @@ class AgentActionsTest extends FailoverScene {
   }
 
   @Test
+  void an_emergency_returns_to_stopping_if_a_vm_with_suspended_io_joins_the_group() {
+    world.source = side(Power.BETWEEN);
+    source.role = Role.PRIMARY;
+    source.open = true;
+    AcceptedFailover emergency = of(Kind.EMERGENCY);
+    AwaitingOperator waiting = new AwaitingOperator(emergency, CLOSED_AT, List.of(FORCE), LATER);
+    assertThat(step(waiting).next()).isNotInstanceOf(StoppingVms.class);
+
+    source.suspended = "quorum";
+    assertThat(step(waiting).next()).isInstanceOf(StoppingVms.class);
+    assertThat(step(new Proving(emergency, CLOSED_AT, LATER)).next())
+        .isInstanceOf(StoppingVms.class);
+
+    AcceptedFailover overdue = of(Kind.EMERGENCY, NOW.minusSeconds(3600));
+    assertThat(step(new AwaitingOperator(overdue, CLOSED_AT, List.of(FORCE), LATER)).next())
+        .as("the failover's timeout bounds this")
+        .isNotInstanceOf(StoppingVms.class);
+  }
+
+  @Test
   void a_vm_that_cannot_open_its_disk_after_the_transfer_gets_the_promotion_too() {
     theSiteIsLost();
     world.ownership = GRANTED;
@@ -258,6 +278,10 @@ class AgentActionsTest extends FailoverScene {
   }
 
   private static AcceptedFailover of(Kind kind) {
+    return of(kind, NOW);
+  }
+
+  private static AcceptedFailover of(Kind kind, Instant startedAt) {
     AcceptedFailover accepted = accepted();
     return new AcceptedFailover(
         accepted.uid(),
@@ -269,7 +293,7 @@ class AgentActionsTest extends FailoverScene {
         TARGET,
         kind,
         kind == Kind.CONFIRMED_EMERGENCY,
-        NOW,
+        startedAt,
         accepted.limits());
   }
 }
