@@ -68,12 +68,16 @@ public final class FailoverSummary {
           "Failover partially completed: %d of %d VMs not recovered"
               .formatted(left.size(), all.size()));
     }
+    String unjoined = Outcome.unjoined(status);
+    if (!unjoined.isEmpty()) {
+      terminal.warning(unjoined);
+    }
     if (!off.isEmpty()) {
       terminal.println(
           "Still powered off, as before the failover: " + UserText.names(off, name -> name));
     }
     terminal.println(
-        (left.isEmpty() && off.isEmpty()
+        (left.isEmpty() && off.isEmpty() && unjoined.isEmpty()
                 ? "All VMs now running on "
                 : "All other VMs now running on ")
             + target

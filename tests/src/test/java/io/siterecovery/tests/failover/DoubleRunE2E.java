@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A tool starts a VM at the standby site before the VM has joined its group. */
+/** A VM runs where its group would stop it, so it has not joined the group. */
 @Tag("groups")
 class DoubleRunE2E {
 
@@ -47,6 +47,27 @@ class DoubleRunE2E {
 
       in.primary.ok("delete", "vmi", "web", "-n", NAMESPACE, "--wait=false");
       eventually(status, "ran at both sites within the last day");
+    }
+  }
+
+  @Test
+  void a_failover_names_the_vm_that_has_not_joined() {
+    try (FailoverWorld in = SnapshottedVm.world()) {
+      SnapshottedVm.protect(in, "shop", "no-quorum");
+      in.world.addVm(NAMESPACE, "web", DiskLayout.parse("no-quorum"));
+      eventually(() -> phase(in.primary, NAMESPACE, "web"), "Running");
+      patch(in.primary, "pg/shop", "{'desiredState':'stopped'}");
+      eventually(
+          () -> in.primary.field("pg", "shop", NAMESPACE, "{.status.currentState}"), "stopped");
+      patch(in.primary, "pg/shop", "{'virtualMachines':[{'name':'shop'},{'name':'web'}]}");
+      eventually(() -> in.primary.field("pg", "shop", NAMESPACE, "{.status.unprotected}"), "web");
+
+      String output = new PgctlPrompt(in.world).type("failover shop -n production --yes").text();
+
+      assertThat(output)
+          .contains("VMs that have not joined the group were not failed over: web")
+          .doesNotContain("All VMs");
+      assertThat(phase(in.primary, NAMESPACE, "web")).isEqualTo("Running");
     }
   }
 

@@ -159,8 +159,13 @@ final class AfterTransfer {
     List<ProofGap> mismatches =
         accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
     return mismatches.isEmpty()
-        ? new Completed(accepted.withMoreNotRecovered(unproven()))
+        ? new Completed(accepted.withMoreNotRecovered(unproven()), unjoined())
         : new Failed(new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
+  }
+
+  private Optional<String> unjoined() {
+    List<String> vms = observed.target().unjoined();
+    return vms.isEmpty() ? Optional.empty() : Optional.of(VmMessages.notJoined(vms));
   }
 
   private List<NotRecovered> unproven() {

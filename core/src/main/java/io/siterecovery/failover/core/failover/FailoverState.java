@@ -213,7 +213,15 @@ public sealed interface FailoverState {
     }
   }
 
-  record Completed(AcceptedFailover accepted) implements Finished {}
+  /**
+   * @param unjoined a sentence about the listed VMs that took no part, because they have not joined
+   *     the group
+   */
+  record Completed(AcceptedFailover accepted, Optional<String> unjoined) implements Finished {
+    public Completed(AcceptedFailover accepted) {
+      this(accepted, Optional.empty());
+    }
+  }
 
   /**
    * A dry run passed. Nothing was changed.

@@ -71,6 +71,7 @@ public record Observation(
    * @param closedNodes nodes that take no new pods because of the start-up taint
    * @param missingPolicies network policies that the VMs have at the other site, and would lack
    *     here
+   * @param unjoined listed VMs that have not joined the group, and stay at the other site
    */
   public record Side(
       boolean reachable,
@@ -79,12 +80,14 @@ public record Observation(
       boolean lost,
       List<String> unverified,
       Set<String> closedNodes,
-      List<String> missingPolicies) {
+      List<String> missingPolicies,
+      List<String> unjoined) {
     public Side {
       vms = List.copyOf(vms);
       unverified = List.copyOf(unverified);
       closedNodes = Set.copyOf(closedNodes);
       missingPolicies = List.copyOf(missingPolicies);
+      unjoined = List.copyOf(unjoined);
     }
 
     public Side(
@@ -94,7 +97,7 @@ public record Observation(
         boolean lost,
         List<String> unverified,
         Set<String> closedNodes) {
-      this(reachable, vms, desired, lost, unverified, closedNodes, List.of());
+      this(reachable, vms, desired, lost, unverified, closedNodes, List.of(), List.of());
     }
 
     public Side(boolean reachable, List<Vm> vms) {
@@ -111,7 +114,8 @@ public record Observation(
               lost,
               unverified.stream().filter(vm -> !names.contains(vm)).toList(),
               closedNodes,
-              missingPolicies);
+              missingPolicies,
+              unjoined);
     }
 
     Side withoutHosts(Set<String> hosts) {
@@ -122,7 +126,8 @@ public record Observation(
           lost,
           unverified,
           closedNodes,
-          missingPolicies);
+          missingPolicies,
+          unjoined);
     }
 
     /** VMs that are not known to exist at this site. */
@@ -135,7 +140,8 @@ public record Observation(
 
     /** The same site, marked as lost, so that no step waits for it. */
     public Side asLost() {
-      return new Side(reachable, vms, desired, true, unverified, closedNodes, missingPolicies);
+      return new Side(
+          reachable, vms, desired, true, unverified, closedNodes, missingPolicies, unjoined);
     }
 
     /**

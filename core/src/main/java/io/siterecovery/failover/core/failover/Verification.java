@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Verifies that the VMs of a failover may start at the target now, all together or each separately.
@@ -58,8 +59,10 @@ record Verification(
           .filter(vm -> !hasDisks(vm))
           .forEach(
               vm -> {
-                List<ProofGap> running = running(observed.of(Set.of(vm)));
-                results.count(vm, new Evidence(Rule.P, running, List.of()));
+                Observation own = observed.of(Set.of(vm));
+                List<ProofGap> gaps = new ArrayList<>(running(own));
+                gaps.addAll(missingAtTarget(own));
+                results.count(vm, new Evidence(Rule.P, gaps, List.of()));
               });
     }
     return results;
@@ -117,7 +120,7 @@ record Verification(
     if (accepted.isEmergency()) {
       Evidence evidence = EmergencyProof.evaluate(situation(observed));
       gaps.addAll(evidence.gaps());
-      gaps.addAll(missingPvcs(observed));
+      gaps.addAll(missingAtTarget(observed));
       return new Evidence(
           evidence.rule(), gaps, commandsToStart(observed, evidence), evidence.overridden());
     }
@@ -126,6 +129,10 @@ record Verification(
         .missingPolicies()
         .forEach(
             policy -> gaps.add(ProofGap.transientForGroup(new ReplicaIssue.MissingPolicy(policy))));
+    // A rollback helps only while the source can take the VMs back.
+    if (observed.source().reachable()) {
+      gaps.addAll(missingAtTarget(observed));
+    }
     if (!gaps.isEmpty()) {
       return new Evidence(Rule.P, gaps, List.of());
     }
@@ -145,14 +152,21 @@ record Verification(
 
   /**
    * Preflight has not checked a VM that joined the group after Close. Resources are synced only
-   * from the active site, so a PVC that is missing at the transfer would never arrive.
+   * from the active site, so a VM or PVC that is missing at the transfer would never arrive, and
+   * the VMs that start after it would wait forever.
    */
-  private List<ProofGap> missingPvcs(Observation observed) {
+  private List<ProofGap> missingAtTarget(Observation observed) {
     return observed.target().vms().stream()
         .filter(_ -> observed.target().reachable())
-        .flatMap(vm -> vm.missingPvcs().stream())
-        .map(pvc -> ProofGap.transientForGroup(new ReplicaIssue.MissingPvc(accepted.target(), pvc)))
+        .flatMap(this::missingResources)
+        .map(ProofGap::transientForGroup)
         .toList();
+  }
+
+  private Stream<ReplicaIssue> missingResources(Observation.Vm vm) {
+    return vm.exists()
+        ? vm.missingPvcs().stream().map(pvc -> new ReplicaIssue.MissingPvc(accepted.target(), pvc))
+        : Stream.of(new ReplicaIssue.MissingVm(accepted.target(), vm.name()));
   }
 
   /**

@@ -68,7 +68,7 @@ public final class VmProgress {
   private static List<NotRecovered> leftBehind(Active was, FailoverState next) {
     return switch (next) {
       case Active active -> active.accepted().notRecovered();
-      case Completed(var accepted) -> accepted.notRecovered();
+      case Completed(var accepted, _) -> accepted.notRecovered();
       case Pending _, DryRunPassed _, Failed _ -> was.accepted().notRecovered();
     };
   }

@@ -28,6 +28,7 @@ public final class ReplicaMessages {
       case ReplicaIssue.DifferentVolumes i ->
           "PVC %s of VM %s is bound to volume %s at one site and to %s at the other"
               .formatted(i.pvc(), i.vm(), i.volume(), i.otherVolume());
+      case ReplicaIssue.MissingVm i -> VmMessages.missing(i.site(), List.of("VM " + i.vm()));
       case ReplicaIssue.MissingPvc i -> VmMessages.missing(i.site(), List.of("PVC " + i.pvc()));
       case ReplicaIssue.MissingPolicy i -> "the VMs would start unprotected: " + i.problem();
       case ReplicaIssue.VmsStillRunning i ->

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.refusal.PendingVms;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.StartObstacles;
 import io.siterecovery.failover.core.refusal.SuspendedIo;
+import io.siterecovery.model.UserText;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -86,6 +87,11 @@ public final class VmMessages {
   public static String notFenced(ClusterId target) {
     return "it joined the group or lost its annotations during the failover, so it may still be running at the other site; "
         + retry(target);
+  }
+
+  public static String notJoined(List<String> vms) {
+    return "VMs that have not joined the group were not failed over: "
+        + UserText.names(vms, vm -> vm);
   }
 
   public static String notFound() {

@@ -80,6 +80,8 @@ public sealed interface ReplicaIssue {
 
   record MissingPvc(ClusterId site, String pvc) implements ReplicaIssue {}
 
+  record MissingVm(ClusterId site, String vm) implements ReplicaIssue {}
+
   /**
    * @param problem the policy that the target lacks, or why that is not known
    */

@@ -38,6 +38,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** VMs that are left behind, and failovers that fetch them later. */
 class NotRecoveredTest extends FailoverScene {
@@ -143,6 +145,49 @@ class NotRecoveredTest extends FailoverScene {
     assertThat(NotRecovered.names(granting.accepted().notRecovered())).containsExactly("b");
     assertThat(NotRecovered.describe(granting.accepted().notRecovered()))
         .contains("is missing PVC disk-b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void no_failover_transfers_a_vm_that_joined_too_late_to_be_synced(boolean hasDisk) {
+    world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
+    world.target = new Side(true, List.of(vm("vm", Power.DOWN, ""), nowhere("b")));
+    if (hasDisk) {
+      GroupVolume first = world.replication.volumes().getFirst();
+      world.replication =
+          new Replication(
+              List.of(first, new GroupVolume("b", "disk-b", first.resource(), 0, "")),
+              world.replication.reports());
+    }
+
+    Granting emergency = (Granting) decide(new Proving(emergency(), CLOSED_AT, PAST)).next();
+    assertThat(NotRecovered.describe(emergency.accepted().notRecovered()))
+        .startsWith("b: cluster2 is missing VM b");
+
+    assertThat(decide(new Proving(accepted(), CLOSED_AT, PAST)).next())
+        .isInstanceOfSatisfying(
+            RollingBack.class,
+            planned -> assertThat(planned.why().message()).contains("is missing VM b"));
+  }
+
+  @Test
+  void a_vm_that_has_not_joined_is_named_at_the_end() {
+    world.ownership = GRANTED;
+    world.target =
+        new Side(
+            true,
+            List.of(vm("vm", Power.UP, "")),
+            DesiredPower.RUNNING,
+            false,
+            List.of(),
+            Set.of(),
+            List.of(),
+            List.of("new"));
+
+    Completed completed = (Completed) decide(new StartingVms(accepted(), LATER)).next();
+
+    assertThat(completed.unjoined())
+        .hasValue("VMs that have not joined the group were not failed over: new");
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Fixtures;
+import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Hold;
 import io.siterecovery.failover.core.failover.Observation.Power;
@@ -59,7 +60,8 @@ final class PossibleObservations {
           sourceCutOff(s -> quorum(s, true, DiskState.UP_TO_DATE)),
           sourceCutOff(s -> quorum(s, false, DiskState.UP_TO_DATE)),
           FailoverScene.otherDisk(),
-          withUnknownDisk());
+          withUnknownDisk(),
+          withFrozenSource());
 
   private static final List<NodeTaint> TAINT = List.of(new NodeTaint("n2", "t"));
 
@@ -152,7 +154,8 @@ final class PossibleObservations {
         /* lost= */ !reachable && choose.either(),
         /* unverified= */ choose.rarelyOneOf(List.of("c")),
         /* closedNodes= */ choose.rarely() ? Set.of("n2") : Set.of(),
-        /* missingPolicies= */ choose.rarelyOneOf(List.of("deny-all")));
+        /* missingPolicies= */ choose.rarelyOneOf(List.of("deny-all")),
+        /* unjoined= */ choose.rarelyOneOf(List.of("d")));
   }
 
   Replication anyReplication() {
@@ -214,6 +217,14 @@ final class PossibleObservations {
         s -> Fixtures.peer(s, p -> Fixtures.peer(p, ConnectionState.CONNECTING, Role.UNKNOWN, 0L));
     return replication(
         Fixtures.silent(sourceReport()), with(with(targetReport(), change), disconnect));
+  }
+
+  private static Replication withFrozenSource() {
+    SampleReplica source = new SampleReplica(SOURCE, "n1", "n2");
+    source.role = Role.PRIMARY;
+    source.open = true;
+    source.suspended = "quorum";
+    return replication(source.report(), targetReport());
   }
 
   private static Replication withUnknownDisk() {

@@ -42,6 +42,7 @@ final class FailoverConditions {
   private static final String OVERRIDDEN = ConditionType.SAFETY_OVERRIDDEN.type();
   private static final String HELD = "Held";
   private static final String WAS_HELD = "VerifiedWhileHeld";
+  private static final String JOINED = "AllVmsJoined";
   private static final String CONFIRMED = "Confirmed";
 
   private static final String CLIENT_PREFIX = " (requested through ";
@@ -86,6 +87,13 @@ final class FailoverConditions {
   static boolean wasHeld(FailoverStatus status) {
     return status.conditions() != null
         && status.conditions().stream().anyMatch(c -> c.type().equals(WAS_HELD));
+  }
+
+  static Optional<String> unjoined(FailoverStatus status) {
+    return Objects.requireNonNullElse(status.conditions(), List.<Condition>of()).stream()
+        .filter(c -> c.type().equals(JOINED))
+        .findFirst()
+        .map(Condition::message);
   }
 
   private void update(FailoverState next, Progress progress, String source) {
@@ -141,6 +149,7 @@ final class FailoverConditions {
           ended("True", "Completed", FailoverStatuses.message(request, next));
       case Completed c -> {
         notRecovered(c.accepted());
+        c.unjoined().ifPresent(sentence -> set(JOINED, "False", "NotJoined", sentence));
         set("TargetRunning", "True", "Running", "VMs are running on " + c.accepted().target());
         ended("True", "Completed", FailoverStatuses.message(request, next));
       }

@@ -131,7 +131,9 @@ public final class FailoverRecords {
     }
     AcceptedFailover accepted = accepted(request, status, operation, limits);
     if ("Completed".equals(status.state())) {
-      return request.isDryRun() ? new DryRunPassed(accepted, List.of()) : new Completed(accepted);
+      return request.isDryRun()
+          ? new DryRunPassed(accepted, List.of())
+          : new Completed(accepted, FailoverConditions.unjoined(status));
     }
     Instant deadline = required("deadline", operation.deadline());
     return active(String.valueOf(status.step()), accepted, operation, status, deadline);

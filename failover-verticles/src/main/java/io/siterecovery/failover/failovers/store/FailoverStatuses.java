@@ -345,7 +345,10 @@ final class FailoverStatuses {
                   .orElse("");
       case RollingBack(var accepted, var why, _, _) ->
           "rolling back to " + accepted.source() + ": " + why.message();
-      case Completed(var accepted) -> completed(accepted);
+      case Completed(var accepted, var unjoined) ->
+          unjoined
+              .map(sentence -> sentence + "; " + completed(accepted, "all other VMs"))
+              .orElseGet(() -> completed(accepted, "all VMs"));
       case DryRunPassed(var accepted, var remarks) ->
           DRY_RUN
               + Sentences.joined(
@@ -354,9 +357,9 @@ final class FailoverStatuses {
     };
   }
 
-  private static String completed(AcceptedFailover accepted) {
+  private static String completed(AcceptedFailover accepted, String all) {
     return accepted.notRecovered().isEmpty()
-        ? "all VMs are running on " + accepted.target()
+        ? all + " are running on " + accepted.target()
         : "some VMs were not recovered on %s%s: %s"
             .formatted(
                 accepted.target(),
@@ -393,7 +396,7 @@ final class FailoverStatuses {
   static @Nullable AcceptedFailover planOf(FailoverState state) {
     return switch (state) {
       case Active active -> active.accepted();
-      case Completed(var accepted) -> accepted;
+      case Completed(var accepted, _) -> accepted;
       case DryRunPassed(var accepted, _) -> accepted;
       case Pending _, Failed _ -> null;
     };

@@ -29,6 +29,7 @@ import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.loss.LossEstimate;
 import io.siterecovery.failover.core.loss.LossEstimate.Outcome;
+import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.model.Condition;
@@ -195,6 +196,31 @@ class FailoverStatusesTest {
     assertThat(status.virtualMachines())
         .extracting(MemberProgress::name, MemberProgress::state, MemberProgress::reason)
         .containsExactly(tuple("db", "LeftBehind", why), tuple("web", "LeftBehind", why));
+  }
+
+  @Test
+  void vms_that_have_not_joined_are_not_reported_as_running() {
+    String expected =
+        "VMs that have not joined the group were not failed over: db, mail; all other VMs are running on cluster2";
+    store(
+        new Completed(accepted(), Optional.of(VmMessages.notJoined(List.of("db", "mail")))),
+        reported(null, SOME));
+    assertThat(status.message()).startsWith(expected);
+
+    CustomResourceFact fact =
+        new CustomResourceFact(
+            stored().fact().meta(),
+            List.of(),
+            ResourceJson.write(stored().request().spec()),
+            ResourceJson.write(status));
+    Stored read =
+        new FailoverRecords(SampleTenant.between("cluster1", "cluster2")).read("fo", fact);
+    assertThat(
+            FailoverStatuses.withLoss(read, requireNonNull(status.dataLoss()))
+                .path("message")
+                .asText())
+        .as("after the loss has been measured")
+        .startsWith(expected);
   }
 
   @Test

@@ -66,6 +66,9 @@ final class SiteDisplay implements AutoCloseable {
       return;
     }
     completed.add(end);
+    if (!Outcome.unjoined(end).isEmpty()) {
+      terminal.warning(group + ": " + Outcome.unjoined(end));
+    }
     String details = " (" + printer.elapsed().toSeconds() + " s)";
     if (result.isComplete()) {
       terminal.success(

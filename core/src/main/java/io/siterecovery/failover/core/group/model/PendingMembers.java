@@ -160,6 +160,11 @@ public record PendingMembers(Map<String, ClusterId> vms, Set<String> atActiveSit
     return site.equals(vms.get(vm));
   }
 
+  /** The pending VMs of the other site. */
+  public List<String> outside(ClusterId site) {
+    return vms.keySet().stream().filter(vm -> !runsAt(site, vm)).toList();
+  }
+
   public Site without(Site site) {
     return vms.isEmpty() ? site : site.with(member -> !vms.containsKey(member.name()));
   }

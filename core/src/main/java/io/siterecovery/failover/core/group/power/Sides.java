@@ -65,7 +65,8 @@ public record Sides(GroupObservation observed) {
         false,
         unproven,
         site.closedNodes(),
-        missingPolicies(site.cluster()));
+        missingPolicies(site.cluster()),
+        observed.restrictions().pending().outside(site.cluster()));
   }
 
   /** The network policies that the group has at the other site, and lacks at this one. */
