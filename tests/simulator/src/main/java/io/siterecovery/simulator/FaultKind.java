@@ -110,6 +110,8 @@ public enum FaultKind {
   PLACEMENT,
   /** A user starts a VM at both sites on RWX disks while it is outside its group, and lists it. */
   DOUBLES,
+  /** A group is failed over and back, and a GitOps tool then recreates the first Failover. */
+  FAILBACKS,
   /** Each disk has a replica at each site, and a tie-breaker on the quorum cluster. */
   THIRDSITE,
   /**

@@ -44,6 +44,10 @@ final class RevealingFaults {
           "broker,nodes",
           "only-members-run-twice",
           "doubles",
+          "history-ignored",
+          "failbacks",
+          "no-stop-in-an-emergency",
+          "failbacks,replication,stubborn",
           "pods-are-not-exempt",
           "thirdsite,sites,emergencies,freezes");
 

@@ -197,7 +197,9 @@ public final class Schedule {
           new PvcDeletion(events, random.fork(), trace, world, chaosEnds, expectation);
       events.after(when.between(5 * SECOND, 7 * SECOND), deletion::begin);
     }
-    if (rescue.isEmpty() || wanted.contains(FaultKind.ORDERS)) {
+    if (wanted.contains(FaultKind.FAILBACKS)) {
+      new Failbacks(events, random.fork(), trace, world, chaosEnds).begin();
+    } else if (rescue.isEmpty() || wanted.contains(FaultKind.ORDERS)) {
       events.after(when.between(2000, 15_000) * EventQueue.MILLI, operators::firstRequest);
     }
   }
@@ -240,7 +242,8 @@ public final class Schedule {
             FaultKind.CHANGES,
             FaultKind.NETWORKS,
             FaultKind.PLACEMENT,
-            FaultKind.DOUBLES)
+            FaultKind.DOUBLES,
+            FaultKind.FAILBACKS)
         .filter(allowed::contains)
         .forEach(wanted::add);
     return wanted;

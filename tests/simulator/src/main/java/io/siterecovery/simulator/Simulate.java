@@ -69,10 +69,11 @@ public final class Simulate implements Callable<Integer> {
         "Groups use selectors, included resources, mapped networks and DNS names: networks.",
         "VMs are made to prefer their replicas: placement.",
         "A VM is started at both sites before it joins its group: doubles.",
+        "A group fails over and back, and the first Failover is recreated: failbacks.",
         "One replica at each site, in every seed: thirdsite (a tie-breaker on the quorum cluster), diskless (VMs also run on nodes without a replica), operator (the DRBD Operator's disks).",
         "Node agents alone, with arbitrary requests: requests.",
         "A ProtectionRequest, with any of the faults from calls to replication: protections.",
-        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, protections, thirdsite, diskless and operator)."
+        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, failbacks, protections, thirdsite, diskless and operator)."
       })
   private @Nullable String faults;
 

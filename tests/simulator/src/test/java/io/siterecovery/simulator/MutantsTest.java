@@ -37,6 +37,8 @@ class MutantsTest {
           "no-order-of-stops",
           "healthy-vm-not-recovered",
           "no-ownership",
+          "history-ignored",
+          "no-stop-in-an-emergency",
           "only-members-run-twice");
 
   static Stream<String> soon() {

@@ -1,5 +1,7 @@
 package io.siterecovery.simulator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.siterecovery.simulator.oracle.Excuse;
 import java.util.EnumSet;
 import java.util.Set;
@@ -21,7 +23,7 @@ class RareFaultsTest {
   }
 
   @Test
-  void nor_while_vms_leave_their_groups_and_come_back() {
+  void invariants_hold_while_members_change() {
     holds(FaultKind.MEMBERS);
   }
 
@@ -32,6 +34,12 @@ class RareFaultsTest {
         FaultKind.parse("doubles,calls,watches,topics,crashes,agents,stubborn"),
         "",
         Excuse.WAITS_TO_JOIN);
+  }
+
+  @Test
+  void a_failover_that_is_recreated_after_its_failback_is_refused() {
+    Tally tally = Workers.check(20, FaultKind.parse("failbacks,calls,crashes"), "");
+    assertThat(tally.ended("Failed NameUsed")).isGreaterThan(10);
   }
 
   private static void holds(FaultKind fault) {

@@ -27,6 +27,9 @@ final class DiskRules {
   /** VMs that the control plane last started when it knew none of their new disks. */
   private final Set<Machine> startedUninformed = new HashSet<>();
 
+  /** VMs whose group was last transferred when the control plane knew none of their new disks. */
+  private final Set<Machine> transferredUninformed = new HashSet<>();
+
   DiskRules(World world, StoredState truth, Violations found) {
     this.world = world;
     this.truth = truth;
@@ -40,6 +43,7 @@ final class DiskRules {
    */
   void landed(Change change) {
     recordStart(change);
+    recordTransfer(change);
     Stored gone = change.before();
     if (!change.author().ours() || change.now() != null || gone == null) {
       return;
@@ -76,15 +80,38 @@ final class DiskRules {
             m ->
                 m.namespace().equals(change.key().namespace())
                     && m.name().equals(change.key().name()))
-        .forEach(
-            m -> {
-              if (m.claims().stream()
-                  .allMatch(c -> truth.knownDisk(m, c).equals(world.firstDisk(m, c)))) {
-                startedUninformed.add(m);
-              } else {
-                startedUninformed.remove(m);
-              }
-            });
+        .forEach(m -> recordKnowledge(m, startedUninformed));
+  }
+
+  /** Disks are verified before the transfer, which cannot be rolled back. */
+  private void recordTransfer(Change change) {
+    Stored before = change.before();
+    Stored now = change.now();
+    if (world.disksWereRemade()
+        && change.key().kind().equals(ResourceKind.GROUP_OWNERSHIP)
+        && before != null
+        && now != null
+        && before.at("spec", "holder").has("moving")
+        && before.text("spec", "holder", "moving", "to").equals(now.text("spec", "holder", "at"))) {
+      world.layout().groups().stream()
+          .filter(group -> change.key().namespace().equals("dr-" + group.deployment()))
+          .filter(group -> change.key().name().equals(group.ownershipName()))
+          .flatMap(group -> group.machines().stream())
+          .forEach(m -> recordKnowledge(m, transferredUninformed));
+    }
+  }
+
+  private void recordKnowledge(Machine machine, Set<Machine> uninformed) {
+    boolean isReplaced =
+        machine.claims().stream()
+            .anyMatch(pvc -> !world.disk(machine, pvc).equals(world.firstDisk(machine, pvc)));
+    if (isReplaced
+        && machine.claims().stream()
+            .allMatch(pvc -> truth.knownDisk(machine, pvc).equals(world.firstDisk(machine, pvc)))) {
+      uninformed.add(machine);
+    } else {
+      uninformed.remove(machine);
+    }
   }
 
   private boolean hasLeft(ObjectKey key) {
@@ -134,19 +161,33 @@ final class DiskRules {
     if (guest.isEmpty()) {
       return;
     }
-    if (startedUninformed.remove(machine)
-        || machine.claims().stream()
-            .allMatch(claim -> truth.knownDisk(machine, claim).equals(guest.get().disk(claim)))) {
-      world.keepsFirstDisks(machine);
-    } else {
-      found.accept(
-          "StartsOnLatestDisk", guest.get() + " is running on a disk that has since been replaced");
-    }
+    boolean isUnseen =
+        startedUninformed.remove(machine)
+            || transferredUninformed.remove(machine)
+            || machine.claims().stream()
+                .allMatch(claim -> truth.knownDisk(machine, claim).equals(guest.get().disk(claim)));
+    found.unless(
+        Excuses.when(isUnseen, Excuse.NEW_DISKS_UNSEEN),
+        "StartsOnLatestDisk",
+        guest.get() + " is running on a disk that has since been replaced");
+    world.keepsFirstDisks(machine);
   }
 
   private boolean hasOldDisk(Guest guest, Machine machine) {
     return machine.claims().stream()
         .anyMatch(claim -> !guest.disk(claim).equals(world.disk(machine, claim)));
+  }
+
+  /** A user has deleted the VM, and no site has a copy that could start. */
+  private boolean isDeleted(Machine machine) {
+    return truth.users().hasUnmarked(machine)
+        && world
+            .servers()
+            .allMatch(
+                server ->
+                    server
+                        .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                        .isEmpty());
   }
 
   /** Once the original PVC is gone, its copy has nothing to be synced from. */
@@ -166,7 +207,9 @@ final class DiskRules {
     for (Machine machine : group.machines()) {
       for (String claim : machine.claims()) {
         String disk = world.disk(machine, claim).name();
-        if (truth.users().hasDeletedPvcOf(machine) && isGoneAtActiveSite(group, machine, claim)) {
+        if (isDeleted(machine)
+            || (truth.users().hasDeletedPvcOf(machine)
+                && isGoneAtActiveSite(group, machine, claim))) {
           continue;
         }
         for (String site : List.of(World.EAST, World.WEST)) {

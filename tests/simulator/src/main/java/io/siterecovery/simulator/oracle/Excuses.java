@@ -38,6 +38,23 @@ record Excuses(World world, StoredState truth) {
    * site that has become active. The group calls the VM unprotected.
    */
   Optional<Excuse> waitsToJoin(Group group, Machine machine, String standby) {
+    boolean isReported =
+        statuses(group)
+            .anyMatch(
+                status ->
+                    status.path("unprotected").findValuesAsText("name").contains(machine.name()));
+    return when(isKeptOut(group, machine, standby) && isReported, Excuse.WAITS_TO_JOIN);
+  }
+
+  /** The same situation at the end of a failover, whose message must name the VM. */
+  Optional<Excuse> tookNoPart(Group group, Machine machine, Stored failover) {
+    String standby = World.otherThan(failover.text("status", "targetCluster"));
+    String summary = failover.text("status", "message").split(";", 2)[0];
+    boolean isReported = summary.contains("have not joined") && summary.contains(machine.name());
+    return when(isKeptOut(group, machine, standby) && isReported, Excuse.WAITS_TO_JOIN);
+  }
+
+  private boolean isKeptOut(Group group, Machine machine, String standby) {
     boolean isCaused =
         truth.users().hasUnlisted(machine)
             || truth.users().hasStarted(machine, standby)
@@ -46,12 +63,7 @@ record Excuses(World world, StoredState truth) {
                     other ->
                         !other.equals(machine)
                             && truth.users().hasStarted(other, World.otherThan(standby)));
-    boolean isReported =
-        statuses(group)
-            .anyMatch(
-                status ->
-                    status.path("unprotected").findValuesAsText("name").contains(machine.name()));
-    return when(isCaused && isOnAndUnfenced(machine, standby) && isReported, Excuse.WAITS_TO_JOIN);
+    return isCaused && isOnAndUnfenced(machine, standby);
   }
 
   /**
@@ -140,6 +152,22 @@ record Excuses(World world, StoredState truth) {
             || (other.content() == cut.content()
                 && other.upToDate()
                 && (other.hasQuorum() || !cut.hasQuorum())));
+  }
+
+  /** The guest's site has returned without knowing that the VM is protected, and has started it. */
+  Optional<Excuse> addedWhileSiteWasDown(Stream<Guest> guests) {
+    return when(
+        guests.anyMatch(guest -> truth.users().hasAddedWhileOff(guest.machine(), guest.site())),
+        Excuse.ADDED_WHILE_SITE_IS_DOWN);
+  }
+
+  /** A user has deleted the GroupOwnership, and the status says how to record the active site. */
+  Optional<Excuse> lostItsActiveSite(Group group) {
+    boolean isReported =
+        statuses(group).anyMatch(status -> status.toString().contains("was the last active site"));
+    return when(
+        truth.users().hasReset(group) && truth.unclaimed(group) && isReported,
+        Excuse.OWNERSHIP_DELETED);
   }
 
   Optional<Excuse> writeLostInCrash(DrbdResource disk) {

@@ -184,7 +184,8 @@ public final class Oracle {
       if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
         doubleWriters.hasTwoWriters(machine);
         if (world.guests(machine).noneMatch(this::isExcused)) {
-          found(
+          foundUnless(
+              truth.excuses().addedWhileSiteWasDown(world.guests(machine)),
               "SingleWriter",
               "two writers: " + world.guests(machine).map(Guest::toString).toList());
         }
@@ -212,7 +213,8 @@ public final class Oracle {
       if (resource.primaryCount() > 1
           && resource.quoratePrimaries() > 1
           && world.guestsOf(resource).noneMatch(this::isExcused)) {
-        found(
+        foundUnless(
+            truth.excuses().addedWhileSiteWasDown(world.guestsOf(resource)),
             "SinglePrimary",
             "two primaries: " + resource.primaries().map(Replica::toString).toList());
       }

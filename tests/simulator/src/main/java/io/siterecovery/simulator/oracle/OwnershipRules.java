@@ -2,7 +2,6 @@ package io.siterecovery.simulator.oracle;
 
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -15,9 +14,11 @@ import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -29,6 +30,12 @@ final class OwnershipRules {
    * node or a site that is cut off cannot report the change.
    */
   private static final long STILL_BELIEVED = 5 * EventQueue.SECOND;
+
+  /** A Failover that has taken the lock of the GroupOwnership with this UID. */
+  private record Run(String ownership, String origin, String name) {}
+
+  /** The stored history cannot serve here: a bug that runs a Failover twice may also erase it. */
+  private final Set<Run> runs = new HashSet<>();
 
   private final World world;
   private final StoredState truth;
@@ -308,17 +315,13 @@ final class OwnershipRules {
         .filter(f -> f.at("spec", "dryRun").asBoolean())
         .ifPresent(
             f -> found.accept("DryRunTakesNoLock", f.key() + " is a dry run and locked " + group));
-    Optional<HistoryEntry> own =
-        next.history().stream().filter(p -> p.uid().equals(taken.uid())).findFirst();
-    boolean twice =
-        own.isPresent()
-            && before.history().stream()
-                .anyMatch(
-                    p ->
-                        p.origin().equals(own.get().origin()) && p.name().equals(own.get().name()));
-    if (twice) {
-      found.accept("FailoverRunsOnce", own.get().displayName() + " ran a second time");
-    }
+    next.locking()
+        .ifPresent(
+            own -> {
+              if (!runs.add(new Run(change.now().uid(), own.origin(), own.name()))) {
+                found.accept("FailoverRunsOnce", own.displayName() + " ran a second time");
+              }
+            });
   }
 
   private Optional<Stored> failover(Change change, Lock lock) {

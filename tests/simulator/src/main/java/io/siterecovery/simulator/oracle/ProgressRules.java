@@ -144,7 +144,10 @@ final class ProgressRules {
               && !isNamedAsWithoutPvc(failover, machine, target);
       if (should && !ran) {
         found.unless(
-            truth.excuses().addedAfterFencing(machine, target),
+            truth
+                .excuses()
+                .addedAfterFencing(machine, target)
+                .or(() -> truth.excuses().tookNoPart(group.get(), machine, failover)),
             "CompletedMeansRunning",
             change.key() + " is Completed, but " + machine + " never ran");
       }

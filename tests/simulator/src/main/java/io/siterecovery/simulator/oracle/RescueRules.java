@@ -1,18 +1,16 @@
 package io.siterecovery.simulator.oracle;
 
-import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.world.ApiServer.Change;
-import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
-import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * RecoverableVmsRun: if a site is down and a user forces its groups to fail over, every recoverable
@@ -45,12 +42,6 @@ public final class RescueRules {
    * assume that it is still reachable.
    */
   private static final long TIME_TO_DETECT_OUTAGE = 15 * EventQueue.SECOND;
-
-  private static final String NOT_NOTICED = "DRBD has not noticed the loss yet";
-  private static final String STARTING_UP = "a node with its data is starting up";
-
-  /** Obstacles that end automatically. The lost site does not return before that. */
-  private static final Set<String> PASSING = Set.of(NOT_NOTICED, STARTING_UP);
 
   private final World world;
   private final StoredState truth;
@@ -257,18 +248,19 @@ public final class RescueRules {
             && world.hasOutageEndedWithin(NEXT_PROBE);
     group.machines().stream()
         .filter(_ -> !busy && !unprobed)
-        .filter(m -> failed && !runs(m) && obstacle(group, m).isEmpty())
-        .forEach(m -> refused(m, failover));
+        .filter(m -> failed && !obstacles().runs(m) && obstacles().of(group, m).isEmpty())
+        .forEach(m -> refused(group, m, failover));
   }
 
-  private void refused(Machine machine, Stored failover) {
+  private void refused(Group group, Machine machine, Stored failover) {
     boolean isAlreadyThere =
         failover.text("status", "operation", "refusalReason").equals("AlreadyThere");
     found.unless(
         survivorsCutOff(machine, failover.text("status", "message"))
             .or(
                 () ->
-                    truth.excuses().addedAfterFencing(machine, target).filter(_ -> isAlreadyThere)),
+                    truth.excuses().addedAfterFencing(machine, target).filter(_ -> isAlreadyThere))
+            .or(() -> truth.excuses().lostItsActiveSite(group)),
         "NoNeedlessRefusal",
         "%s could run on %s, but %s failed: %s"
             .formatted(machine, target, failover.key().name(), failover.text("status", "message")));
@@ -290,23 +282,24 @@ public final class RescueRules {
   }
 
   private boolean checkStep(Group group, Machine machine) {
-    if (runs(machine)) {
+    if (obstacles().runs(machine)) {
       able.remove(machine);
       return true;
     }
-    Optional<String> obstacle = obstacle(group, machine);
+    Optional<String> obstacle = obstacles().of(group, machine);
     if (obstacle.isPresent()) {
       able.remove(machine);
       if (!obstacle.get().equals(reported.put(machine, obstacle.get()))) {
         trace.log("oracle", () -> machine + " cannot be recovered: " + obstacle.get());
       }
-      return !PASSING.contains(obstacle.get());
+      return !RecoveryObstacles.PASSING.contains(obstacle.get());
     }
     long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
     if (time.getAsLong() - since > SOON) {
       found.unless(
           whyNotStarted(group, machine)
               .or(() -> survivorsCutOff(machine, lastStatusMessage(group)))
+              .or(() -> truth.excuses().lostItsActiveSite(group))
               .or(
                   () ->
                       truth
@@ -358,173 +351,11 @@ public final class RescueRules {
     return excuses
         .tokenMissing(machine, target)
         .or(() -> excuses.addedAfterFencing(machine, target))
-        .or(
-            () ->
-                excuses.dependencyBlocked(
-                    group,
-                    machine,
-                    target,
-                    first -> disks(first).isPresent() || hasDiedAtTarget(first)));
+        .or(() -> excuses.dependencyBlocked(group, machine, target, obstacles()::cannotStart));
   }
 
-  private boolean runs(Machine machine) {
-    return world.kubeVirt(target).guest(machine).filter(Guest::isRunning).isPresent();
-  }
-
-  /** The true reason why the VM cannot run there now; empty if it can. */
-  private Optional<String> obstacle(Group group, Machine machine) {
-    return fault(group, machine).or(() -> waits(group, machine));
-  }
-
-  /** The same, without the boot order. */
-  private Optional<String> fault(Group group, Machine machine) {
-    List<String> edited = edits.get(group);
-    boolean listed =
-        edited == null ? truth.isMember(group, machine) : edited.contains(machine.name());
-    if (!listed) {
-      return Optional.of("the group does not list it");
-    }
-    if (!truth.isDefined(group)) {
-      return Optional.of("its group was deleted");
-    }
-    if (truth.hasNoValidSpec(group)) {
-      return Optional.of("no valid spec of its group was ever synced");
-    }
-    if (lockedBefore(group)) {
-      return Optional.of("an earlier operation must finish first");
-    }
-    if (truth.unclaimed(group) && !wasCalm) {
-      return Optional.of("the active site of its group was never known");
-    }
-    Optional<String> alive = aliveElsewhere(group);
-    if (alive.isPresent()) {
-      return alive;
-    }
-    if (world.guests(machine).anyMatch(g -> g.isStubborn() && !g.isOff())) {
-      return Optional.of("one of its guests is not shutting down");
-    }
-    // The VMI of this name remains until the host is back, or until Kubernetes is told that the
-    // host is off.
-    if (hasDiedAtTarget(machine)) {
-      return Optional.of("its host failed while it was running there");
-    }
-    return undefined(machine).or(() -> oldClaims(machine)).or(() -> disks(machine));
-  }
-
-  private boolean hasDiedAtTarget(Machine machine) {
-    return world.kubeVirt(target).guest(machine).filter(Guest::isOff).isPresent();
-  }
-
-  private boolean lockedBefore(Group group) {
-    return truth
-        .ownership(group)
-        .flatMap(Ownership::lock)
-        .flatMap(
-            lock ->
-                world
-                    .at(World.QUORUM)
-                    .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
-                    .filter(f -> f.uid().equals(lock.uid()))
-                    .findFirst())
-        .filter(f -> made(original(f)) < began)
-        .filter(
-            f ->
-                !f.text("spec", "failoverType").equals("emergency")
-                    || !f.text("spec", "targetCluster").equals(target))
-        .isPresent();
-  }
-
-  /** VMs at an isolated site cannot be stopped, so their group must not fail over. */
-  private Optional<String> aliveElsewhere(Group group) {
-    return group.machines().stream()
-        .flatMap(world::guests)
-        .filter(g -> !g.site().equals(target) && !g.isOff())
-        .filter(g -> !world.reaches(g.site()) || g.isStubborn())
-        .findFirst()
-        .map(g -> g + " is still running");
-  }
-
-  private Optional<String> undefined(Machine machine) {
-    boolean defined =
-        isThere(ResourceKind.VIRTUAL_MACHINE, machine, machine.name())
-            && machine.claims().stream()
-                .allMatch(claim -> isThere(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine, claim));
-    return defined ? Optional.empty() : Optional.of("some of its resources are missing there");
-  }
-
-  private boolean isThere(ResourceKind kind, Machine machine, String name) {
-    return world
-        .at(target)
-        .get(kind, machine.namespace(), name)
-        .filter(object -> !object.deleting())
-        .isPresent();
-  }
-
-  /** VMs that were recreated too late to be synced. */
-  private Optional<String> oldClaims(Machine machine) {
-    return machine.claims().stream()
-        .filter(
-            claim ->
-                world
-                    .volume(target, machine, claim)
-                    .filter(v -> v.equals(world.disk(machine, claim).name()))
-                    .isEmpty())
-        .findFirst()
-        .map(claim -> "PVC " + claim + " does not refer to its disk there");
-  }
-
-  /** One node with good replicas of all its disks is enough. */
-  private Optional<String> disks(Machine machine) {
-    List<DrbdResource> disks =
-        machine.claims().stream().map(claim -> world.disk(machine, claim)).toList();
-    if (disks.stream().anyMatch(DrbdResource::hasDeadLink)) {
-      return Optional.of(NOT_NOTICED);
-    }
-    if (disks.stream().anyMatch(DrbdResource::isApart)) {
-      return Optional.of("its disks have diverged");
-    }
-    List<String> nodes =
-        world.layout().nodes(target).stream()
-            .filter(
-                node ->
-                    disks.stream()
-                        .allMatch(
-                            disk -> disk.isGoodOn(node) && !isCutOffWithOlderData(disk, node)))
-            .toList();
-    if (nodes.stream().anyMatch(world.hosts()::isStartingUp)) {
-      return Optional.of(STARTING_UP);
-    }
-    return nodes.isEmpty() ? Optional.of("no node has its data") : Optional.empty();
-  }
-
-  /**
-   * The rule Older forbids a start from such a disk, even if the newer one is Outdated or is a peer
-   * from which the site is being resynced.
-   */
-  private boolean isCutOffWithOlderData(DrbdResource disk, String node) {
-    List<Replica> here =
-        disk.replicas().stream().filter(r -> r.site().equals(target) && r.isUp()).toList();
-    List<Replica> complete =
-        here.stream()
-            .flatMap(r -> r.disk() == DiskState.INCONSISTENT ? r.livePeers() : Stream.of(r))
-            .filter(r -> r.disk() != DiskState.INCONSISTENT)
-            .toList();
-    return here.stream()
-        .filter(own -> own.node().equals(node) && own.livePeers().findAny().isEmpty())
-        .anyMatch(own -> complete.stream().anyMatch(r -> r.content() > own.content()));
-  }
-
-  /**
-   * A VM does not wait for VMs that cannot run, but it does wait for those that are booting or wait
-   * themselves.
-   */
-  private Optional<String> waits(Group group, Machine machine) {
-    return group.machines().stream()
-        .filter(machine::comesAfter)
-        .filter(m -> runs(m) || fault(group, m).isEmpty())
-        .filter(m -> world.kubeVirt(target).guest(m).filter(Guest::isReady).isEmpty())
-        .findFirst()
-        .map(m -> "it starts after " + m);
+  private RecoveryObstacles obstacles() {
+    return new RecoveryObstacles(world, truth, target, edits, began, wasCalm);
   }
 
   private String lastStatusMessage(Group group) {
@@ -532,20 +363,8 @@ public final class RescueRules {
         .at(World.QUORUM)
         .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
         .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
-        .max((a, b) -> Long.compare(made(a), made(b)))
+        .max(Comparator.comparingLong(RecoveryObstacles::made))
         .map(f -> f.key().name() + " " + f.text("status", "message"))
         .orElse("no failover was requested");
-  }
-
-  /** A Failover that a user creates at a site reaches the quorum cluster later, as a copy. */
-  private Stored original(Stored failover) {
-    String[] name = failover.key().name().split("\\.", 3);
-    return name.length == 3 && List.of(World.EAST, World.WEST).contains(name[0])
-        ? world.at(name[0]).get(ResourceKind.FAILOVER, name[1], name[2]).orElse(failover)
-        : failover;
-  }
-
-  private static long made(Stored failover) {
-    return StoredState.micros(failover.text("metadata", "creationTimestamp"));
   }
 }
