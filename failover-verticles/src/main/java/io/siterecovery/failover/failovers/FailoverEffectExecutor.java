@@ -155,7 +155,8 @@ final class FailoverEffectExecutor {
       ClusterId cluster,
       boolean running,
       FailoverMemory memory) {
-    Optional<Copy> copy = site(observed, cluster).copy();
+    // The desiredState of an invalid object still applies.
+    Optional<Copy> copy = site(observed, cluster).object();
     Future<?> shown =
         copy.isEmpty()
             ? Future.succeededFuture()

@@ -20,6 +20,7 @@ class InvalidEditE2E {
   private static final String GROUP = "tiebreaker-primary";
   private static final String VALID = group(CANONICAL, NAMESPACE, GROUP, GROUP);
   private static final String INVALID = VALID + "    - {name: stray, namespace: staging}\n";
+  private static final String STOPPED = "{\"spec\":{\"desiredState\":\"stopped\"}}";
   private static final String FAULT = "spec.virtualMachines[1].namespace: is staging";
 
   @Test
@@ -33,11 +34,17 @@ class InvalidEditE2E {
       healthy(in.dr, NAMESPACE, GROUP);
 
       in.primary.apply(INVALID);
+      in.primary.ok("patch", "pg", GROUP, "-n", NAMESPACE, "--type=merge", "-p", STOPPED);
       eventually(() -> assertThat(fault(in.primary)).contains(FAULT));
       eventually(() -> assertThat(fault(in.dr)).contains("on cluster1, " + FAULT));
 
       in.world.powerOff("cluster2");
       assertThat(drill.followAdviceUntilAllRunOn(in.primary)).hasSize(1);
+      eventually(
+          () ->
+              assertThat(object(in.primary).at("/spec/desiredState").asText())
+                  .as("or the group stops its VM again")
+                  .isEqualTo("running"));
       in.primary.apply(VALID);
       eventually(() -> assertThat(fault(in.primary)).isEmpty());
       assertThat(drill.drbd.doubleUses()).isEmpty();

@@ -104,7 +104,7 @@ public final class GroupPolicy {
     }
     Optional<Copy> outdated =
         site.get()
-            .copy()
+            .object()
             .filter(
                 _ ->
                     ownership.hasPendingState(DesiredPower.RUNNING)

@@ -117,6 +117,18 @@ class GroupPolicyTest extends GroupScene {
   }
 
   @Test
+  void a_rollback_restores_the_desired_state_of_an_object_that_has_become_invalid() {
+    Ownership rolledBack = CLOSED.grant(SOURCE).release();
+    ownership = Optional.of(rolledBack);
+    source.up().marked(rolledBack);
+    target.marked(rolledBack).fenced(rolledBack).copied = true;
+    desired = "stopped";
+    source.specFault = Optional.of("a typo");
+
+    assertThat(only(UpdateCopy.class).spec().desiredState()).isEqualTo("running");
+  }
+
+  @Test
   void the_other_site_is_fenced_and_stopped_for_each_desired_state() {
     source.up().marked(AT_SOURCE);
     target.copied = true;
