@@ -159,7 +159,8 @@ record Verification(
     return observed.target().vms().stream()
         .filter(_ -> observed.target().reachable())
         .flatMap(this::missingResources)
-        .map(ProofGap::transientForGroup)
+        // A write that was under way at Close may still arrive, but not after the wait.
+        .map(issue -> new ProofGap(Set.of(), issue, !waited))
         .toList();
   }
 

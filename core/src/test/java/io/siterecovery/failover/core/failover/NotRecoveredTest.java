@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
+import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
@@ -168,6 +169,16 @@ class NotRecoveredTest extends FailoverScene {
         .isInstanceOfSatisfying(
             RollingBack.class,
             planned -> assertThat(planned.why().message()).contains("is missing VM b"));
+  }
+
+  @Test
+  void an_emergency_does_not_wait_for_an_administrator_if_its_only_vm_is_missing() {
+    world.target = new Side(true, List.of(nowhere("vm")));
+
+    FailoverState next =
+        decide(new AwaitingOperator(emergency(), CLOSED_AT, List.of(), LATER)).next();
+
+    assertThat(next).isInstanceOf(Proving.class);
   }
 
   @Test
