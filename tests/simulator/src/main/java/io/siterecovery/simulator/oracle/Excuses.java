@@ -100,7 +100,7 @@ record Excuses(World world, StoredState truth) {
     boolean isCaused =
         truth.users().hasUnmarked(machine)
             // It left after the failover had halted it. Any other late VM must be recovered.
-            || (truth.users().wasUnlistedAtFailover(machine)
+            || (truth.users().hasUnlisted(machine)
                 && vm(machine, World.otherThan(target)).filter(WriteRules::halted).isPresent());
 
     boolean looksAlive =

@@ -7,6 +7,7 @@ import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.Optional;
@@ -81,8 +82,8 @@ final class RecoveryRules {
   }
 
   /**
-   * A PVC is missing at the site, and the only site that has it became unreachable before there was
-   * time to sync it. Faults and an invalid group can take all of that time.
+   * The VM or a PVC is missing at the site, and the only site that has it became unreachable before
+   * there was time to sync it. Faults and an invalid group can take all of that time.
    */
   private boolean wasLostBeforeSync(Machine machine, String site) {
     String source = site.equals(World.EAST) ? World.WEST : World.EAST;
@@ -93,18 +94,29 @@ final class RecoveryRules {
                 .filter(truth::isInvalid)
                 .isPresent();
     return !world.reaches(source)
-        && machine.claims().stream()
-            .filter(name -> pvc(machine, name, site).isEmpty())
+        && resources(machine)
+            .filter(key -> world.at(site).get(key).isEmpty())
             .anyMatch(
-                name ->
+                key ->
                     hindered
-                        || pvc(machine, name, source)
-                            .filter(p -> wasSyncable(p, source))
+                        || world
+                            .at(source)
+                            .get(key)
+                            .filter(original -> wasSyncable(original, source))
                             .isEmpty());
   }
 
-  private boolean wasSyncable(Stored pvc, String source) {
-    long created = StoredState.micros(pvc.text("metadata", "creationTimestamp"));
+  private static Stream<ObjectKey> resources(Machine machine) {
+    return Stream.concat(
+        Stream.of(new ObjectKey(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())),
+        machine.claims().stream()
+            .map(
+                pvc ->
+                    new ObjectKey(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), pvc)));
+  }
+
+  private boolean wasSyncable(Stored original, String source) {
+    long created = StoredState.micros(original.text("metadata", "creationTimestamp"));
     return world.unreachedSince(source) - created > TIME_TO_SYNC;
   }
 

@@ -230,6 +230,13 @@ public final class World {
     String volume = first + "-" + resources.size();
     DrbdResource disk = disk(volume, random);
     disk.bringUp(this::changed);
+    for (Replica old : resource(first).replicas()) {
+      if (disk.isOn(old.node())) {
+        disk.on(old.node()).farCut = old.farCut;
+        disk.on(old.node()).nearCut = old.nearCut;
+      }
+    }
+    disk.reconsiderLinks();
     disk.replicas().stream()
         .filter(r -> isWithoutDrbd(r.node()))
         .forEach(r -> disk.power(r, false));
