@@ -1,5 +1,7 @@
 package io.siterecovery.simulator.oracle;
 
+import static java.util.Objects.requireNonNull;
+
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
@@ -318,7 +320,8 @@ final class OwnershipRules {
     next.locking()
         .ifPresent(
             own -> {
-              if (!runs.add(new Run(change.now().uid(), own.origin(), own.name()))) {
+              if (!runs.add(
+                  new Run(requireNonNull(change.now()).uid(), own.origin(), own.name()))) {
                 found.accept("FailoverRunsOnce", own.displayName() + " ran a second time");
               }
             });

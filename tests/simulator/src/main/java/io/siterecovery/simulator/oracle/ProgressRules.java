@@ -147,24 +147,34 @@ final class ProgressRules {
             truth
                 .excuses()
                 .addedAfterFencing(machine, target)
-                .or(() -> truth.excuses().tookNoPart(group.get(), machine, failover)),
+                .or(() -> truth.excuses().tookNoPart(group.get(), machine, failover))
+                .or(
+                    () ->
+                        truth
+                            .excuses()
+                            .tokenMissing(machine, target)
+                            .filter(_ -> isNamed(failover, machine))),
             "CompletedMeansRunning",
             change.key() + " is Completed, but " + machine + " never ran");
       }
     }
   }
 
+  private static boolean isNamed(Stored failover, Machine machine) {
+    return failover.text("status", "message").contains(machine.name() + ": ");
+  }
+
   /** A VM whose PVC a user has deleted cannot run, and the status must say so. */
   private boolean isNamedAsWithoutPvc(Stored failover, Machine machine, String site) {
     return truth.users().hasDeletedPvcOf(machine)
         && !truth.hasPvcs(machine, site)
-        && failover.text("status", "message").contains(machine.name() + ": ");
+        && isNamed(failover, machine);
   }
 
   /** A VM without a fencing token at the target may stay off, but only if the status reports it. */
   private boolean isNamedAsUnmarked(Stored failover, Machine machine, String site) {
     return truth.users().hasUnmarked(machine)
-        && failover.text("status", "message").contains(machine.name() + ": ")
+        && isNamed(failover, machine)
         && world
             .at(site)
             .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())

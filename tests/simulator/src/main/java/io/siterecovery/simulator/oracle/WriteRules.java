@@ -11,6 +11,7 @@ import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
+import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
@@ -368,12 +369,20 @@ final class WriteRules {
                 .get(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
                 .filter(fence -> fence.at("data").has(vm))
                 .isPresent();
+    boolean isAbsent = world.at(site).get(ResourceKind.VIRTUAL_MACHINE, namespace, vm).isEmpty();
     return group.machines().stream()
-        .filter(machine -> machine.name().equals(vm) && truth.isReleased(group, machine))
+        .filter(machine -> machine.name().equals(vm))
         .anyMatch(
             machine ->
-                world.at(site).get(ResourceKind.VIRTUAL_MACHINE, namespace, vm).isEmpty()
-                    || (isOffThere && world.kubeVirt(other).guest(machine).isEmpty()));
+                truth.isReleased(group, machine)
+                    ? isAbsent || (isOffThere && world.kubeVirt(other).guest(machine).isEmpty())
+                    : isAbsent && hasJustRejoined(machine));
+  }
+
+  /** A write may have been decided while the VM was still out of its group. */
+  private boolean hasJustRejoined(Machine machine) {
+    return truth.users().hasUnlisted(machine)
+        && truth.users().hasChangedSince(machine, now.getAsLong() - STALE);
   }
 
   private long epoch(Group group) {
