@@ -41,7 +41,13 @@ class CiScriptsTest {
       Files.copy(Path.of("..", file), dir.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
     }
     for (String tool :
-        List.of(".ci/setup", "site-manager/build-page", "bin/mvn", "bin/npm", "bin/shellcheck")) {
+        List.of(
+            ".ci/setup",
+            ".ci/lint-real-stack",
+            "site-manager/build-page",
+            "bin/mvn",
+            "bin/npm",
+            "bin/shellcheck")) {
       append(tool, "#!/usr/bin/env bash\necho \"${0##*/} $*\"\n[[ $* != *${FAIL:-nothing}* ]]\n");
       assertThat(dir.resolve(tool).toFile().setExecutable(true)).isTrue();
     }
