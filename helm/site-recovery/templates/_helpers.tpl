@@ -104,3 +104,15 @@ capabilities:
   secret: {secretName: {{ include "site-recovery.kafkaCaSecret" .root }}}
 {{- end }}
 {{- end }}
+
+{{/*
+By default, a pod leaves a failed node only after five minutes. A failover needs the broker and the control plane, and a new
+broker has no topics or users until the tenant-manager has created them.
+*/}}
+{{- define "site-recovery.tolerations" -}}
+- {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 15}
+- {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 15}
+{{- with .Values.tolerations }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}

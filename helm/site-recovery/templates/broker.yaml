@@ -32,11 +32,7 @@ spec:
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
-      tolerations:
-        # By default, a pod leaves a failed node only after five minutes.
-        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 15}
-        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 15}
-        {{- with .Values.tolerations }}{{ toYaml . | nindent 8 }}{{ end }}
+      tolerations: {{- include "site-recovery.tolerations" . | nindent 8 }}
       containers:
         - name: broker
           image: {{ include "site-recovery.image" $this }}

@@ -40,9 +40,7 @@ spec:
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      tolerations: {{- include "site-recovery.tolerations" . | nindent 8 }}
       containers:
         - name: control-plane
           image: {{ include "site-recovery.image" $this }}

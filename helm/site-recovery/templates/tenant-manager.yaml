@@ -27,9 +27,7 @@ spec:
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      tolerations: {{- include "site-recovery.tolerations" . | nindent 8 }}
       containers:
         - name: tenant-manager
           image: {{ include "site-recovery.image" $this }}
