@@ -3,6 +3,9 @@ apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
   name: linstor-geo
+  annotations:
+    # A clone from a snapshot is restored on the same node every time, possibly at the other site.
+    cdi.kubevirt.io/clone-strategy: copy
 provisioner: linstor.csi.linbit.com
 allowVolumeExpansion: true
 volumeBindingMode: WaitForFirstConsumer
