@@ -1,8 +1,10 @@
 package io.siterecovery.sandbox.players;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What pods and the test guest have stored on disks, by the names of {@link WriteLog#opened}. It
@@ -21,9 +23,28 @@ final class BootDisks {
 
   private final Map<String, Content> disks = new HashMap<>();
   private final Map<String, Long> knownLoss = new HashMap<>();
+  private final Map<String, Object> lastGuests = new HashMap<>();
+  private final Set<String> diverged = new HashSet<>();
 
   synchronized void store(String disk, Content content) {
     disks.put(disk, content);
+  }
+
+  /**
+   * Stores a guest's write. In a split brain, the earlier guest writes to a replica of its own, so
+   * what DRBD loses while the later one writes on is not missing from that one's disk.
+   *
+   * @param lostBytes as for {@link #read}
+   */
+  synchronized void write(String disk, Object guest, Content content, long lostBytes) {
+    if (!guest.equals(lastGuests.get(disk))) {
+      diverged.add(disk);
+      return;
+    }
+    store(disk, content);
+    if (diverged.contains(disk)) {
+      knownLoss.put(disk, lostBytes);
+    }
   }
 
   /**
@@ -31,7 +52,9 @@ final class BootDisks {
    *
    * @param lostBytes all acknowledged writes that DRBD has lost on it so far
    */
-  synchronized Optional<Content> read(String disk, long lostBytes) {
+  synchronized Optional<Content> read(String disk, Object guest, long lostBytes) {
+    lastGuests.put(disk, guest);
+    diverged.remove(disk);
     long fresh = lostBytes - knownLoss.getOrDefault(disk, 0L);
     knownLoss.put(disk, lostBytes);
     long lost = Math.ceilDiv(Math.max(0, fresh), BYTES_PER_NUMBER);

@@ -101,12 +101,16 @@ final class GuestConsoles implements PodLogs {
       this.disks = disks;
       program =
           disks
-              .read(disk, resource.map(drbd::lostBytes).orElse(0L))
+              .read(disk, this, lostBytes())
               .filter(content -> content.bootSector().contains(BANNER));
       if (program.isPresent()) {
         number = program.get().highest();
         text.append(BANNER).append("found ").append(number).append(" missing 0\n");
       }
+    }
+
+    private long lostBytes() {
+      return resource.map(drbd::lostBytes).orElse(0L);
     }
 
     synchronized void move(String target) {
@@ -121,7 +125,7 @@ final class GuestConsoles implements PodLogs {
       if (!drbd.isPowered(node)) {
         ended = true;
       } else if (resource.isEmpty() || drbd.canWrite(node, resource.get())) {
-        disks.store(disk, new Content(program.get().bootSector(), ++number));
+        disks.write(disk, this, new Content(program.get().bootSector(), ++number), lostBytes());
         text.append("wrote ").append(number).append('\n');
       } else if (drbd instanceof DrbdWorld model && model.failsWrites(node, resource.get())) {
         text.append("failed ").append(number + 1).append('\n');
