@@ -52,12 +52,14 @@ record ClusterChecks(ClusterFile file, Clusters clusters) {
           "%s has no storage class %s. List the classes with: kubectl get storageclasses"
               .formatted(clusters.name(Site.PRIMARY), storageClass));
     }
-    List<String> names = file.vms().stream().map(TestVm::name).toList();
+    List<String> names = file.vms().stream().flatMap(vm -> vm.claims().stream()).toList();
+    List<String> secrets = file.vms().stream().map(vm -> LinuxVm.secretName(vm.name())).toList();
     for (Site site : Site.values()) {
       // Scenarios run pgctl failover --all, and drain the namespace's pods.
       requireOurs(site, ResourceKind.PROTECTION_GROUP, _ -> true);
       requireOurs(site, ResourceKind.VIRTUAL_MACHINE, _ -> true);
       requireOurs(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, names::contains);
+      requireOurs(site, ResourceKind.SECRET, secrets::contains);
     }
   }
 

@@ -41,7 +41,10 @@ record ClusterFile(
     NODE_ON("nodeOn"),
     CUT_LINK("cutLink"),
     RESTORE_LINK("restoreLink"),
-    DRBD_STATUS("drbdStatus");
+    ISOLATE_SITE("isolateSite"),
+    RECONNECT_SITE("reconnectSite"),
+    DRBD_STATUS("drbdStatus"),
+    COMPARE_REPLICAS("compareReplicas");
 
     private final String field;
 
@@ -131,6 +134,7 @@ record ClusterFile(
               pair(given, Command.SITE_OFF, Command.SITE_ON);
               pair(given, Command.NODE_OFF, Command.NODE_ON);
               pair(given, Command.CUT_LINK, Command.RESTORE_LINK);
+              pair(given, Command.ISOLATE_SITE, Command.RECONNECT_SITE);
             });
     return commands;
   }
@@ -171,7 +175,15 @@ record ClusterFile(
   private static TestVm vm(YamlMap entry) {
     allow(
         entry,
-        List.of("name", "storageClass", "layout", "volumeMode", "accessMode", "size", "node"));
+        List.of(
+            "name",
+            "storageClass",
+            "layout",
+            "volumeMode",
+            "accessMode",
+            "size",
+            "node",
+            "linuxImage"));
     String name = name(entry, "name", "the VM");
     if (name.length() > MAX_NAME_LENGTH) {
       throw entry.refused(
@@ -192,7 +204,13 @@ record ClusterFile(
             choice(entry, "accessMode", List.of("ReadWriteOnce", "ReadWriteMany")),
             size);
     boolean diskless = choice(entry, "node", List.of("any", "diskless")).equals("diskless");
-    TestVm vm = new TestVm(TestVm.PREFIX + name, storage, disk, diskless);
+    TestVm vm =
+        new TestVm(
+            TestVm.PREFIX + name,
+            storage,
+            disk,
+            diskless,
+            Optional.ofNullable(entry.text("linuxImage")));
     if (vm.isShared() && (!disk.block() || vm.usesOperator())) {
       throw entry.refused(
           "accessMode",
@@ -201,7 +219,24 @@ record ClusterFile(
     if (diskless && vm.usesOperator()) {
       throw entry.refused("node", "the DRBD Operator has no diskless nodes. Remove node");
     }
+    vm.linuxImage().ifPresent(image -> checkLinux(entry, vm, image));
     return vm;
+  }
+
+  private static void checkLinux(YamlMap entry, TestVm vm, String image) {
+    if (!image.matches("https?://\\S+")) {
+      throw entry.refused(
+          "linuxImage",
+          "linuxImage is %s; it must be an HTTP or HTTPS URL".formatted(Failure.quoted(image)));
+    }
+    if (vm.storage() != TestVm.Storage.TWO_SITES || vm.diskless()) {
+      throw entry.refused(
+          "linuxImage",
+          "the Linux guest needs the layout two-sites, on any node. Change the VM, or remove linuxImage");
+    }
+    if (vm.disk().size().matches("([1-5]\\d|6[0-3])Mi?")) {
+      throw entry.refused("size", "the Linux guest needs a size of 64Mi or more");
+    }
   }
 
   private static Duration limit(YamlMap root) {

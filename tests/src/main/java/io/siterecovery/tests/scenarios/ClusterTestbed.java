@@ -27,7 +27,8 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
   /** The nodes that can run VMs. */
   private final Map<String, Site> nodes = new LinkedHashMap<>();
 
-  private final Map<Layout, String> resources = new HashMap<>();
+  private final Map<Layout, List<String>> resources = new HashMap<>();
+  private boolean missedIsolatedGuests;
 
   /** Changes nothing on the clusters. */
   ClusterTestbed(ClusterFile file, Session session, Clusters clusters) {
@@ -43,7 +44,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
             session.folder().resolve("pgctl"),
             Map.of("FAILOVER_TIMEOUT", seconds, "VM_START_TIMEOUT", seconds));
     commands = new Commands(file, session);
-    consoles = new Consoles(session, clusters, file.vms().stream().map(TestVm::layout).toList());
+    consoles = new Consoles(session, clusters, file.vms());
     for (Site site : Site.values()) {
       clusters.list(site, ResourceKind.NODE).stream()
           .filter(node -> node.at("/metadata/labels").has("kubevirt.io/schedulable"))
@@ -59,6 +60,13 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     rules.add("the writes whose console lines were still in transit at a power cut");
     if (!commands.hasDrbdStatus()) {
       rules.add("that DRBD is connected when the groups say so; add commands.drbdStatus");
+    }
+    if (!commands.comparesReplicas()) {
+      rules.add("that the replicas are equal; add commands.compareReplicas");
+    }
+    if (missedIsolatedGuests) {
+      rules.add(
+          "what the guests of the isolated site wrote, because this machine could not reach it");
     }
     return rules;
   }
@@ -105,7 +113,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
                 this::drbdStatus,
                 List.copyOf(nodes.keySet()),
                 List.of(),
-                layout -> resources.computeIfAbsent(layout, this::resource)))
+                layout -> resources.computeIfAbsent(layout, this::resources)))
         : Optional.empty();
   }
 
@@ -129,7 +137,11 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     }
   }
 
-  private String resource(Layout layout) {
+  private List<String> resources(Layout layout) {
+    return vm(layout).claims().stream().map(claim -> resource(layout, claim)).toList();
+  }
+
+  private String resource(Layout layout, String claim) {
     Optional<String> name =
         vm(layout).usesOperator()
             ? clusters.list(Site.PRIMARY, ResourceKind.DRBD_VOLUME).stream()
@@ -137,14 +149,13 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
                 .map(volume -> volume.at("/status/drbdResource").asText())
                 .findFirst()
             : clusters
-                .find(Site.PRIMARY, ResourceKind.PERSISTENT_VOLUME_CLAIM, layout.group())
+                .find(Site.PRIMARY, ResourceKind.PERSISTENT_VOLUME_CLAIM, claim)
                 .map(pvc -> pvc.at("/spec/volumeName").asText())
                 .filter(volume -> !volume.isEmpty())
                 .flatMap(v -> clusters.find(Site.PRIMARY, ResourceKind.PERSISTENT_VOLUME, v))
                 .map(volume -> volume.at("/spec/csi/volumeHandle").asText());
     return name.filter(found -> !found.isEmpty())
-        .orElseThrow(
-            () -> new Failure(Failure.Kind.NOT_FOUND, layout.label() + " has no DRBD resource"));
+        .orElseThrow(() -> new Failure(Failure.Kind.NOT_FOUND, claim + " has no DRBD resource"));
   }
 
   /** The nodes of the primary site on which DRBD has a disk for the layout. */
@@ -159,11 +170,37 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
   @Override
   public void inject(Fault fault) {
     commands.run(fault, true, clusters);
+    if (fault instanceof Fault.Isolation(Site site)) {
+      pgctl.cutOff(site);
+    }
   }
 
   @Override
   public void repair(Fault fault) {
     commands.run(fault, false, clusters);
+    if (fault instanceof Fault.Isolation(Site site)) {
+      pgctl.reconnect(site);
+    }
+  }
+
+  @Override
+  public boolean watchesIsolated(Site site) {
+    try {
+      clusters.list(site, ResourceKind.POD);
+      return true;
+    } catch (Failure e) {
+      session.log("cannot follow the guests of the isolated site: " + e.sentence());
+      missedIsolatedGuests = true;
+      return false;
+    }
+  }
+
+  /** Every trial ends at the primary site. */
+  @Override
+  public Optional<String> compareReplicas(Layout layout) {
+    return commands.comparesReplicas()
+        ? commands.compareReplicas(clusters.name(Site.PRIMARY), vm(layout))
+        : Optional.empty();
   }
 
   @Override
@@ -174,7 +211,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
   /** Also notes where the VM runs, since that decides what a pass means. */
   @Override
   public List<String> errors(Layout layout) {
-    List<String> errors = new ArrayList<>();
+    List<String> errors = new ArrayList<>(consoles.faultyStarts(layout));
     if (consoles.ioErrors(layout) > 0) {
       errors.add("the guest got %d I/O errors".formatted(consoles.ioErrors(layout)));
     }

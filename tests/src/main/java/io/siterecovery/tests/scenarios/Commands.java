@@ -20,7 +20,7 @@ record Commands(ClusterFile file, Session session) {
   static Optional<String> whyNot(ClusterFile file, Fault fault) {
     Optional<Command> needed = command(fault, true);
     if (needed.isEmpty()) {
-      return Optional.of("it needs the sandbox, which can see into an isolated site");
+      return Optional.of("it needs the sandbox");
     }
     return needed
         .filter(command -> !file.commands().containsKey(command))
@@ -32,7 +32,8 @@ record Commands(ClusterFile file, Session session) {
       case Fault.LinkCut _ -> Optional.of(inject ? Command.CUT_LINK : Command.RESTORE_LINK);
       case Fault.SitePower _ -> Optional.of(inject ? Command.SITE_OFF : Command.SITE_ON);
       case Fault.NodePower _ -> Optional.of(inject ? Command.NODE_OFF : Command.NODE_ON);
-      case Fault.NodeCut _, Fault.Isolation _, Fault.AgentStop _ -> Optional.empty();
+      case Fault.Isolation _ -> Optional.of(inject ? Command.ISOLATE_SITE : Command.RECONNECT_SITE);
+      case Fault.NodeCut _, Fault.AgentStop _ -> Optional.empty();
     };
   }
 
@@ -47,8 +48,36 @@ record Commands(ClusterFile file, Session session) {
           case Fault.SitePower(var site) -> Map.of("CLUSTER", clusters.name(site));
           case Fault.NodePower(var site, var node) ->
               Map.of("CLUSTER", clusters.name(site), "NODE", node);
-          case Fault.LinkCut _, Fault.NodeCut _, Fault.Isolation _, Fault.AgentStop _ -> Map.of();
+          case Fault.Isolation(var site) -> Map.of("CLUSTER", clusters.name(site));
+          case Fault.LinkCut _, Fault.NodeCut _, Fault.AgentStop _ -> Map.of();
         };
+    Optional<String> failure = run(command, variables);
+    if (failure.isPresent()) {
+      throw new Failure(Failure.Kind.REFUSED, failure.get());
+    }
+  }
+
+  boolean comparesReplicas() {
+    return file.commands().containsKey(Command.COMPARE_REPLICAS);
+  }
+
+  /** Empty if the replicas of the VM's disks are equal. */
+  Optional<String> compareReplicas(String cluster, TestVm vm) {
+    return run(
+        Command.COMPARE_REPLICAS,
+        Map.of(
+            "CLUSTER",
+            cluster,
+            "NAMESPACE",
+            file.namespace(),
+            "VM",
+            vm.name(),
+            "PVCS",
+            String.join(" ", vm.claims())));
+  }
+
+  /** Empty if the command succeeds. */
+  private Optional<String> run(Command command, Map<String, String> variables) {
     session.log("$ commands.%s %s".formatted(command.field(), variables));
     Program.Result result =
         Program.run(
@@ -56,15 +85,11 @@ record Commands(ClusterFile file, Session session) {
             file.limit(),
             () -> false,
             line -> session.log("  | " + line));
-    if (result.code() != 0) {
-      throw new Failure(
-          Failure.Kind.REFUSED,
-          "commands.%s ended with %d: %s"
-              .formatted(
-                  command.field(),
-                  result.code(),
-                  result.output().lines().reduce("no output", (_, last) -> last)));
-    }
+    String last = result.output().lines().reduce("no output", (_, line) -> line);
+    return result.code() == 0
+        ? Optional.empty()
+        : Optional.of(
+            "commands.%s ended with %d: %s".formatted(command.field(), result.code(), last));
   }
 
   boolean hasDrbdStatus() {

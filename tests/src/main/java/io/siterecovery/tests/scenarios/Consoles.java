@@ -47,6 +47,7 @@ final class Consoles implements Disks, AutoCloseable {
   private final Session session;
   private final Clusters clusters;
   private final Map<Layout, GuestHistory> histories = new LinkedHashMap<>();
+  private final Map<Layout, Long> footprints = new HashMap<>();
   private final Map<Layout, Totals> atBegin = new HashMap<>();
   private final Set<GuestHistory.Source> followed = ConcurrentHashMap.newKeySet();
 
@@ -56,10 +57,12 @@ final class Consoles implements Disks, AutoCloseable {
   private Instant began = Instant.now();
   private volatile boolean closed;
 
-  Consoles(Session session, Clusters clusters, List<Layout> layouts) {
+  Consoles(Session session, Clusters clusters, List<TestVm> vms) {
     this.session = session;
     this.clusters = clusters;
-    for (Layout layout : layouts) {
+    for (TestVm vm : vms) {
+      Layout layout = vm.layout();
+      footprints.put(layout, (long) vm.blocks() * BLOCK_BYTES);
       histories.put(layout, new GuestHistory(news -> session.log(layout.label() + ": " + news)));
     }
   }
@@ -188,6 +191,21 @@ final class Consoles implements Disks, AutoCloseable {
   @Override
   public long lost(Layout layout) {
     return (history(layout).missing() - before(layout).missing()) * BLOCK_BYTES;
+  }
+
+  @Override
+  public long footprint(Layout layout) {
+    return requireNonNull(footprints.get(layout));
+  }
+
+  /** The last lines of a guest can be lost with its pod. */
+  @Override
+  public boolean isExact() {
+    return false;
+  }
+
+  List<String> faultyStarts(Layout layout) {
+    return history(layout).faultyStarts(began);
   }
 
   long ioErrors(Layout layout) {

@@ -25,4 +25,10 @@ interface Disks {
 
   /** Acknowledged writes that a guest did not find, or that were overwritten. */
   long lost(Layout layout);
+
+  /** The most that lost writes can amount to on the disks, because a guest reuses its blocks. */
+  long footprint(Layout layout);
+
+  /** Whether {@link #lost} knows every write that reached a disk. */
+  boolean isExact();
 }

@@ -12,6 +12,8 @@ import java.util.OptionalLong;
  * @param openTwice the device was open on two nodes at once
  * @param writtenTwice both sites acknowledged writes at once
  * @param lost bytes of acknowledged writes that a guest did not find, or that were overwritten
+ * @param footprint the most that lost writes amount to on the disks, where they overwrite each
+ *     other
  * @param reports the loss that each completed failover reported
  * @param discarded the diverged bytes that were shown for approval
  */
@@ -21,6 +23,7 @@ record Evidence(
     boolean openTwice,
     boolean writtenTwice,
     long lost,
+    long footprint,
     List<Report> reports,
     OptionalLong discarded) {
 
@@ -30,9 +33,13 @@ record Evidence(
    */
   record Report(String verdict, long bound) {
 
+    boolean countsBlocks() {
+      return verdict.equals("Lossy");
+    }
+
     @Override
     public String toString() {
-      return verdict.equals("Lossy") ? "Lossy, at most " + kib(bound) : verdict;
+      return countsBlocks() ? "Lossy, at most " + kib(bound) : verdict;
     }
   }
 
@@ -47,12 +54,16 @@ record Evidence(
       found.add("the device was open on two nodes, and no confirmation was false");
     }
     long bound = reports.stream().mapToLong(Report::bound).sum();
-    if (lost > bound) {
+    // DRBD counts blocks that differ, and a block counts once however often it was written.
+    long differing = Math.min(lost, footprint);
+    long reportedBytes =
+        reports.stream().filter(Report::countsBlocks).mapToLong(Report::bound).sum();
+    if (lost > bound && differing > reportedBytes) {
       found.add(
           "%s of acknowledged writes are lost, but the reports %s allow %s"
               .formatted(kib(lost), reports, kib(bound)));
     }
-    if (discarded.isPresent() && lost > discarded.getAsLong()) {
+    if (discarded.isPresent() && differing > discarded.getAsLong()) {
       found.add(
           "%s of acknowledged writes are lost, but %s were shown as diverged"
               .formatted(kib(lost), kib(discarded.getAsLong())));

@@ -1,6 +1,5 @@
 package io.siterecovery.tests.scenarios;
 
-import io.siterecovery.pgctl.guest.GuestLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ final class GuestHistory {
     final int number;
     final Instant observedAt;
     final List<Acknowledged> acknowledged = new ArrayList<>();
-    Optional<GuestLog.Start> start = Optional.empty();
+    Optional<ConsoleLine.Found> start = Optional.empty();
     long last;
 
     Boot(Source source, int number, Instant observedAt) {
@@ -68,25 +67,20 @@ final class GuestHistory {
     }
 
     void read(String text, Instant now) {
-      GuestLog line = GuestLog.EMPTY.with(text);
-      if (line.equals(GuestLog.EMPTY)) {
-        return;
-      }
+      ConsoleLine.parse(text).ifPresent(line -> add(line, text, now));
+    }
+
+    private void add(ConsoleLine line, String text, Instant now) {
       synchronized (GuestHistory.this) {
-        if (bootsBefore < 0 || line.start().isPresent()) {
+        if (bootsBefore < 0 || line instanceof ConsoleLine.Found) {
           bootsBefore++;
         }
         int first = firstBoots.computeIfAbsent(source, _ -> latestBoot(source.vmi()));
         Boot boot = boot(source, first + bootsBefore, now);
-        if (line.start().isPresent()) {
-          started(boot, line.start().get());
-        } else if (line.failedWrites() > 0 || line.unreadable()) {
-          failed(source, ++failed, text);
-        } else if (line.lastWrite() > boot.last) {
-          boolean follows = boot.start.isPresent() || boot.last > 0;
-          long writes = follows ? line.lastWrite() - boot.last : 1;
-          boot.acknowledged.add(new Acknowledged(now, writes));
-          boot.last = line.lastWrite();
+        switch (line) {
+          case ConsoleLine.Found found -> started(boot, found);
+          case ConsoleLine.Failed _ -> failed(source, ++failed, text);
+          case ConsoleLine.Wrote(long number) -> wrote(boot, number, now);
         }
       }
     }
@@ -110,16 +104,24 @@ final class GuestHistory {
     return boots.getLast();
   }
 
-  private void started(Boot boot, GuestLog.Start start) {
+  private static void wrote(Boot boot, long number, Instant now) {
+    if (number > boot.last) {
+      boolean follows = boot.start.isPresent() || boot.last > 0;
+      boot.acknowledged.add(new Acknowledged(now, follows ? number - boot.last : 1));
+      boot.last = number;
+    }
+  }
+
+  private void started(Boot boot, ConsoleLine.Found start) {
     if (boot.start.isEmpty()) {
       long before = missing();
       boot.start = Optional.of(start);
-      boot.last = Math.max(boot.last, start.highest());
+      boot.last = Math.max(boot.last, start.onA());
       int index = boots.indexOf(boot);
       news.accept(
-          "the guest found write %d on its disk%s, %d missing"
+          "the guest found %s%s, %d missing"
               .formatted(
-                  start.highest(),
+                  start,
                   index == 0 ? "" : "; last acknowledged " + boots.get(index - 1).last,
                   missing() - before));
     }
@@ -147,15 +149,49 @@ final class GuestHistory {
     long expected = 0;
     for (Boot boot : boots) {
       if (boot.start.isPresent()) {
-        GuestLog.Start found = boot.start.get();
-        missing += Math.max(0, expected - found.highest()) + found.missing();
-        expected = Math.min(expected, found.highest());
+        ConsoleLine.Found found = boot.start.get();
+        missing += Math.max(0, expected - found.complete()) + found.holes();
+        expected = Math.min(expected, found.complete());
       }
       if (!boot.acknowledged.isEmpty()) {
         expected = boot.last;
       }
     }
     return missing;
+  }
+
+  /** What is wrong with the boots since then, apart from missing writes. */
+  synchronized List<String> faultyStarts(Instant since) {
+    List<String> faults = new ArrayList<>();
+    List<ConsoleLine.Found> earlier = new ArrayList<>();
+    for (Boot boot : boots) {
+      if (!boot.observedAt.isBefore(since)) {
+        boot.start
+            .filter(found -> !isInOrder(found, earlier))
+            .ifPresent(
+                found -> faults.add("the order of writes is broken: the guest found " + found));
+        // The log of a VM that an earlier run has kept may have been rotated.
+        if (boot.start.isEmpty() && !boot.equals(boots.getFirst())) {
+          faults.add(
+              "a guest did not report what it found at its start, so its disks are unchecked");
+        }
+      }
+      boot.start.ifPresent(earlier::add);
+    }
+    return faults;
+  }
+
+  /**
+   * Whether the disks were ever in this state. B is never ahead. A is at most one write ahead, and
+   * one more for each boot that ended between its first write to A and that to B.
+   */
+  private static boolean isInOrder(ConsoleLine.Found found, List<ConsoleLine.Found> earlier) {
+    long begunAt =
+        earlier.stream()
+            .filter(start -> start.onB() == found.onB())
+            .mapToLong(ConsoleLine.Found::onA)
+            .reduce(found.onB(), Math::max);
+    return found.onB() <= found.onA() && found.onA() <= begunAt + 1;
   }
 
   /** Whether a guest went on writing after a later one had started. */

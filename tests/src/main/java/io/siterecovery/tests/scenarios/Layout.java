@@ -31,11 +31,9 @@ record Layout(String label, Recovery recovery, Set<Trait> traits) {
     LIVE_MIGRATABLE
   }
 
-  static final Layout NO_QUORUM = new Layout("no-quorum", Recovery.CONFIRMATION, Set.of());
-
   static final List<Layout> OF_SANDBOX =
       List.of(
-          NO_QUORUM,
+          new Layout("no-quorum", Recovery.CONFIRMATION, Set.of()),
           withQuorum("tiebreaker-dr+suspend-io", Recovery.UNATTENDED, Trait.FREEZES),
           withQuorum("two-at-dr", Recovery.UNATTENDED, Trait.FREEZES),
           withQuorum("tiebreaker-primary+suspend-io", Recovery.FORCED_PROMOTION),

@@ -4,9 +4,14 @@ import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.UserKubeconfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +24,23 @@ final class Pgctl {
   /** A failover stops VMs and then starts them, and each may take the time limit. */
   private static final int WAITS_IN_A_COMMAND = 2;
 
+  private static final String CUT_OFF =
+      """
+      apiVersion: v1
+      kind: Config
+      current-context: isolated
+      contexts: [{name: isolated, context: {cluster: isolated, user: nobody}}]
+      clusters: [{name: isolated, cluster: {server: "https://127.0.0.1:%d"}}]
+      users: [{name: nobody, user: {token: none}}]
+      """;
+
   private final Session session;
   private final Path folder;
-  private final String namespace;
+  private final Clusters clusters;
   private final List<Path> links = new ArrayList<>();
+
+  /** Holds a port on which nothing listens, for each site that is cut off. */
+  private final Map<Site, Socket> deadEnds = new EnumMap<>(Site.class);
 
   /**
    * @param folder for the configuration
@@ -31,7 +49,7 @@ final class Pgctl {
   Pgctl(Session session, Clusters clusters, Path folder, Map<String, String> settings) {
     this.session = session;
     this.folder = folder;
-    namespace = clusters.namespace();
+    this.clusters = clusters;
     Map<String, String> config = new LinkedHashMap<>(settings);
     try {
       Files.createDirectories(folder);
@@ -51,9 +69,41 @@ final class Pgctl {
 
   /** A link, so that no credential stays behind with the transcript. */
   private void link(String cluster, Path kubeconfig) throws IOException {
-    links.add(
-        Files.createSymbolicLink(
-            folder.resolve(cluster + ".kubeconfig"), kubeconfig.toAbsolutePath()));
+    links.add(Files.createSymbolicLink(kubeconfig(cluster), kubeconfig.toAbsolutePath()));
+  }
+
+  private Path kubeconfig(String cluster) {
+    return folder.resolve(cluster + ".kubeconfig");
+  }
+
+  /**
+   * Puts pgctl on the surviving side of an isolation, even if this machine reaches both. An
+   * administrator who saw the site answer would not confirm that it is off.
+   */
+  void cutOff(Site site) {
+    Path file = kubeconfig(clusters.name(site));
+    try {
+      Socket deadEnd = new Socket();
+      deadEnds.put(site, deadEnd);
+      deadEnd.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+      // Writing through the link would overwrite the user's kubeconfig.
+      Files.delete(file);
+      Files.writeString(
+          file, CUT_OFF.formatted(deadEnd.getLocalPort()), StandardOpenOption.CREATE_NEW);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Undoes {@link #cutOff}, also if that has failed or has not run. */
+  void reconnect(Site site) {
+    Path file = kubeconfig(clusters.name(site));
+    try (Socket _ = deadEnds.remove(site)) {
+      Files.deleteIfExists(file);
+      Files.createSymbolicLink(file, clusters.kubeconfigs().of(site).toAbsolutePath());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**
@@ -87,7 +137,7 @@ final class Pgctl {
   private Program.Result run(String words, BooleanSupplier unwanted) {
     List<String> arguments = new ArrayList<>(List.of(words.split(" ", -1)));
     if (!arguments.contains("-n")) {
-      arguments.addAll(List.of("-n", namespace));
+      arguments.addAll(List.of("-n", clusters.namespace()));
     }
     session.log("$ pgctl " + String.join(" ", arguments));
     Stream<String> program = Stream.of(session.home().resolve("bin/pgctl").toString());

@@ -46,16 +46,19 @@ final class Protection {
       until("replicated", fresh, this::replicate);
       until("in groups", fresh, this::group);
     }
-    trial.settle();
-    if (bed.layouts().stream().anyMatch(layout -> bed.disks().isOpen(layout, Site.DR))) {
-      new SiteSteps(trial).failBack();
-    }
+    new SiteSteps(trial).failBack();
   }
 
   private Optional<String> create(TestVm vm) {
     TestGuest guest = vm.guest();
     if (clusters.find(SITE, ResourceKind.VIRTUAL_MACHINE, vm.name()).isPresent()) {
       return Optional.empty();
+    }
+    if (vm.linuxImage().isPresent()) {
+      LinuxVm linux = new LinuxVm(bed.session().home(), vm, vm.linuxImage().get());
+      ensure(vm, ResourceKind.SECRET, linux.secret());
+      ensure(vm, ResourceKind.VIRTUAL_MACHINE, linux.virtualMachine());
+      return Optional.of("the VM is new");
     }
     ensure(vm, ResourceKind.PERSISTENT_VOLUME_CLAIM, guest.pvc());
     JsonNode pod = ensure(vm, ResourceKind.POD, guest.fillPod(bed.file().image(), assignsUsers()));

@@ -27,7 +27,8 @@ final class Removal {
       List.of(
           ResourceKind.PROTECTION_GROUP,
           ResourceKind.VIRTUAL_MACHINE,
-          ResourceKind.PERSISTENT_VOLUME_CLAIM);
+          ResourceKind.PERSISTENT_VOLUME_CLAIM,
+          ResourceKind.SECRET);
 
   private record Volume(Site site, String name, String vm) {}
 
@@ -83,7 +84,7 @@ final class Removal {
         .flatMap(kind -> clusters.list(Site.PRIMARY, kind).stream())
         .filter(object -> !TestVm.fingerprint(object).isEmpty())
         .filter(object -> !kept.test(TestVm.fingerprint(object)))
-        .map(Clusters::name)
+        .map(TestVm::owner)
         .toList();
   }
 
@@ -94,13 +95,15 @@ final class Removal {
 
   /**
    * The VMs go before the release, which would leave the original of a group at the DR site fenced.
-   * The DR site's disks go first, because the original volume takes the data with it.
+   * The DR site's disks go first, because the original volume takes the data with it. The Secret
+   * goes last, because it tells the next run of a VM whose PVCs went with it.
    */
   private Optional<String> remove(String name) {
     return deleteGroup(name)
         .or(() -> atBothSites(site -> deleteVm(site, name)))
         .or(() -> release(name))
-        .or(() -> atBothSites(site -> deleteDisks(site, name)));
+        .or(() -> atBothSites(site -> deleteDisks(site, name)))
+        .or(() -> atBothSites(site -> deleteSecret(site, name)));
   }
 
   private Optional<String> atBothSites(Function<Site, Optional<String>> deletion) {
@@ -162,9 +165,9 @@ final class Removal {
         ResourceKind.PROTECTION_REQUEST, clusters.deploymentNamespace(), "protect-" + vm);
   }
 
-  /** The VM's own PVC, and the one that holds the DRBD Operator's replica of it. */
+  /** The PVCs of either guest, and the one that holds the DRBD Operator's replica. */
   private static List<String> pvcNames(String vm) {
-    return List.of(vm, vm + "-backing");
+    return Stream.concat(Stream.of(vm, vm + "-backing"), LinuxVm.claims(vm).stream()).toList();
   }
 
   /** Whether this DRBDVolume replicates a disk of the VM. */
@@ -188,10 +191,12 @@ final class Removal {
   private Optional<String> deleteDisks(Site site, String name) {
     // The DRBD Operator leaves the other site's replica to the user, and removes its labels.
     Predicate<JsonNode> isOurs = pvc -> pvcNames(name).contains(Clusters.name(pvc));
-    clusters.list(site, ResourceKind.PERSISTENT_VOLUME_CLAIM).stream()
-        .filter(isOurs)
-        .map(pvc -> new Volume(site, pvc.at("/spec/volumeName").asText(), name))
-        .filter(volume -> !volume.name().isEmpty() && !volumes.contains(volume))
+    // The PVC of a DataVolume goes with its VM, so only the volume can still name it.
+    clusters.list(site, ResourceKind.PERSISTENT_VOLUME).stream()
+        .filter(pv -> pv.at("/spec/claimRef/namespace").asText().equals(clusters.namespace()))
+        .filter(pv -> pvcNames(name).contains(pv.at("/spec/claimRef/name").asText()))
+        .map(pv -> new Volume(site, Clusters.name(pv), name))
+        .filter(volume -> !volumes.contains(volume))
         .forEach(this::reclaim);
     return delete(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, isOurs).stream()
         .findFirst()
@@ -202,6 +207,15 @@ final class Removal {
                     .filter(v -> has(site, ResourceKind.PERSISTENT_VOLUME, v.name()))
                     .map(volume -> "PersistentVolume " + volume.name())
                     .findFirst());
+  }
+
+  private Optional<String> deleteSecret(Site site, String name) {
+    return delete(
+            site,
+            ResourceKind.SECRET,
+            secret -> Clusters.name(secret).equals(LinuxVm.secretName(name)))
+        .stream()
+        .findFirst();
   }
 
   /** Makes a volume go with its PVC, even if its class retains volumes. A copy owns no data. */

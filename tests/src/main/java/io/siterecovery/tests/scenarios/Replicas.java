@@ -18,13 +18,13 @@ import java.util.stream.Stream;
  *
  * @param nodes those of both sites
  * @param thirdSite the nodes that have no agent
- * @param resources the name of each layout's DRBD resource
+ * @param resources the names of each layout's DRBD resources
  */
 record Replicas(
     Drbdsetup drbdsetup,
     List<String> nodes,
     List<String> thirdSite,
-    Function<Layout, String> resources) {
+    Function<Layout, List<String>> resources) {
 
   interface Drbdsetup {
     /** Returns the standard output; empty if the command failed. */
@@ -48,8 +48,10 @@ record Replicas(
             }
             of(layout, status).flatMap(Replicas::faults).forEach(fault -> faults.add(node + fault));
           });
-      if (statuses.values().stream().flatMap(s -> of(layout, s)).findAny().isEmpty()) {
-        faults.add("no node has the resource " + resources.apply(layout));
+      for (String resource : resources.apply(layout)) {
+        if (statuses.values().stream().flatMap(s -> of(resource, s)).findAny().isEmpty()) {
+          faults.add("no node has the resource " + resource);
+        }
       }
       if (!faults.isEmpty()) {
         found.put(layout, String.join(", ", faults));
@@ -69,9 +71,11 @@ record Replicas(
     for (String node : thirdSite) {
       JsonNode status = status(node);
       for (Layout layout : layouts) {
-        for (String peer : peers(layout, status, "connection-state", "StandAlone")) {
-          drbdsetup.run(node, List.of("connect", resources.apply(layout), peer));
-          reconnected.add(layout);
+        for (String resource : resources.apply(layout)) {
+          for (String peer : peers(resource, status, "connection-state", "StandAlone")) {
+            drbdsetup.run(node, List.of("connect", resource, peer));
+            reconnected.add(layout);
+          }
         }
       }
     }
@@ -80,15 +84,16 @@ record Replicas(
 
   /** As {@code drbdadm invalidate-remote} does; the lab has no resource files. */
   void resync(Layout layout, String from, String to) {
-    String resource = resources.apply(layout);
-    for (String peer : peers(layout, status(from), "name", to)) {
-      drbdsetup.run(from, List.of("invalidate-remote", resource, peer, "0", "--reset-bitmap=no"));
+    for (String resource : resources.apply(layout)) {
+      for (String peer : peers(resource, status(from), "name", to)) {
+        drbdsetup.run(from, List.of("invalidate-remote", resource, peer, "0", "--reset-bitmap=no"));
+      }
     }
   }
 
   /** The node IDs at the other end of the connections whose field has this value. */
-  private List<String> peers(Layout layout, JsonNode status, String field, String value) {
-    return of(layout, status)
+  private List<String> peers(String resource, JsonNode status, String field, String value) {
+    return of(resource, status)
         .flatMap(one -> one.path("connections").valueStream())
         .filter(link -> link.path(field).asText().equals(value))
         .map(link -> link.path("peer-node-id").asText())
@@ -96,7 +101,10 @@ record Replicas(
   }
 
   private Stream<JsonNode> of(Layout layout, JsonNode status) {
-    String resource = resources.apply(layout);
+    return resources.apply(layout).stream().flatMap(resource -> of(resource, status));
+  }
+
+  private static Stream<JsonNode> of(String resource, JsonNode status) {
     return status.valueStream().filter(one -> one.path("name").asText().equals(resource));
   }
 

@@ -126,6 +126,16 @@ final class SampledDisks implements Disks, AutoCloseable {
     return all - lostBefore.getOrDefault(layout, 0L);
   }
 
+  @Override
+  public long footprint(Layout layout) {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public boolean isExact() {
+    return true;
+  }
+
   private String resource(Layout layout) {
     return requireNonNull(resources.get(layout));
   }

@@ -133,7 +133,7 @@ final class SandboxTestbed implements Testbed, AutoCloseable {
             this::drbdsetup,
             Stream.of(Site.values()).flatMap(s -> s.sandboxNodes().stream()).toList(),
             List.of(THIRD_SITE_NODE),
-            layout -> requireNonNull(resources.get(layout))));
+            layout -> List.of(requireNonNull(resources.get(layout)))));
   }
 
   private Optional<String> drbdsetup(String node, List<String> arguments) {
@@ -167,6 +167,17 @@ final class SandboxTestbed implements Testbed, AutoCloseable {
       case Fault.NodePower(_, var node) -> world.powerOnNode(node);
       case Fault.AgentStop(var node) -> world.startAgent(node);
     }
+  }
+
+  @Override
+  public boolean watchesIsolated(Site site) {
+    return true;
+  }
+
+  /** The hosts know each acknowledged block, so a difference shows as a loss at the next start. */
+  @Override
+  public Optional<String> compareReplicas(Layout layout) {
+    return Optional.empty();
   }
 
   @Override

@@ -23,7 +23,7 @@ enum Scenario {
   SITE_LOSS,
   /** The same with {@code failureResponse: Automatic}. */
   AUTOMATIC,
-  /** A user confirms that the primary site is off, while its guests write on. */
+  /** A user confirms that the primary site is off, while its guests write on, and repairs that. */
   SPLIT_BRAIN,
   /** The node of a VM loses power and returns, without a failover. */
   NODE_REBOOT,
@@ -64,7 +64,10 @@ enum Scenario {
       case PLANNED, DRAIN -> Optional.empty();
       case LINK_CUT, CUT_FAILOVER -> impossible.apply(new Fault.LinkCut());
       case STANDBY_LOSS, SITE_LOSS -> impossible.apply(new Fault.SitePower(Site.PRIMARY));
-      case SPLIT_BRAIN -> impossible.apply(new Fault.Isolation(Site.PRIMARY));
+      case SPLIT_BRAIN ->
+          layouts.stream().anyMatch(l -> !l.has(Trait.QUORUM))
+              ? impossible.apply(new Fault.Isolation(Site.PRIMARY))
+              : Optional.of("it needs a VM with the layout two-sites or drbd-operator");
       case NODE_REBOOT -> impossible.apply(new Fault.NodePower(Site.PRIMARY, ""));
       case AUTOMATIC ->
           layouts.stream().anyMatch(l -> l.recovery() == Recovery.UNATTENDED)

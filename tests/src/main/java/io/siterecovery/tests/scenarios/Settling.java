@@ -118,7 +118,17 @@ final class Settling {
     return standAloneSince.computeIfAbsent(layout, _ -> now).plus(COMING_UP).isBefore(now);
   }
 
+  /** On real clusters, a repair counts only if the status has printed its command. */
   private void approve(Layout layout, Site active, JsonNode divergence) {
+    if (bed.isDisposable()) {
+      request(layout, active, divergence);
+    } else if (!new Advice(trial).repair(layout, divergence)) {
+      trial.log(layout.label() + ": pgctl status advises no repair");
+    }
+  }
+
+  /** Does not wait, so that the repairs of all layouts overlap. */
+  private void request(Layout layout, Site active, JsonNode divergence) {
     String name =
         bed.groups()
             .request(
@@ -131,9 +141,6 @@ final class Settling {
                   }
                 });
     trial.log("approve %s %s".formatted(name, divergence));
-    // Only a split brain has this time, and only its repair may discard acknowledged writes.
-    if (divergence.hasNonNull("until")) {
-      trial.shown(name, divergence);
-    }
+    trial.shown(name, divergence);
   }
 }

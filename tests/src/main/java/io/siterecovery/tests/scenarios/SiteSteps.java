@@ -2,34 +2,34 @@ package io.siterecovery.tests.scenarios;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.tests.scenarios.Layout.Recovery;
+import io.siterecovery.tests.scenarios.Layout.Trait;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** The steps of the scenarios in which groups fail over, or a site or the link is lost. */
 final class SiteSteps {
 
-  /** {@code explain} and {@code watch} only print. */
-  private static final Pattern NEXT_STEP =
-      Pattern.compile("(?m)^(.*):\\s+pgctl (?!explain |watch )(.*)$");
-
   private final Trial trial;
   private final Testbed bed;
+  private final Advice advice;
   private final String primary;
 
   SiteSteps(Trial trial) {
     this.trial = trial;
     bed = trial.bed();
+    advice = new Advice(trial);
     primary = trial.name(Site.PRIMARY);
   }
 
   void failOverAndBack() {
-    succeed("failover --all --from %s --to %s --yes".formatted(primary, trial.name(Site.DR)));
+    advice.succeed(
+        "failover --all --from %s --to %s --yes".formatted(primary, trial.name(Site.DR)));
     trial.awaitWrites(Site.DR, _ -> true);
     failBack();
     for (Layout layout : bed.layouts()) {
@@ -105,58 +105,60 @@ final class SiteSteps {
     failBack();
   }
 
+  /** Nothing stops a guest without quorum, so those layouts must end up with two writers. */
   void splitBrain() {
+    List<Layout> split = bed.layouts().stream().filter(l -> !l.has(Trait.QUORUM)).toList();
     trial.allowLoss();
+    trial.broken().respond("Manual");
     List<OptionalLong> forcedBefore = forcedPromotions();
     trial.inject(new Fault.Isolation(Site.PRIMARY));
     recoverAsAdvised();
     expectRecoveryAsForecast(forcedBefore);
+    if (bed.watchesIsolated(Site.PRIMARY)) {
+      until(
+          "written at both sites", split, bed.disks()::wasWrittenTwice, "there is only one writer");
+    }
     trial.repair();
-    Layout split = Layout.NO_QUORUM;
-    trial.until(
+    until(
         "shown as diverged",
-        () ->
-            divergence(split).hasNonNull("until")
-                ? Map.of()
-                : Map.of(split, divergence(split).toString()));
-    JsonNode shown = divergence(split);
-    succeed("reprotect %s --discard --yes".formatted(split.group()));
-    trial.until("finished", trial::unfinished);
-    trial.shown(Clusters.name(trial.failovers(split).getLast()), shown);
+        split,
+        layout -> divergence(layout).hasNonNull("until"),
+        "the group shows no diverged data whose writer has stopped");
+    Map<Layout, JsonNode> shown = new HashMap<>();
+    for (Layout layout : split) {
+      JsonNode divergence = divergence(layout);
+      shown.put(layout, divergence);
+      until(
+          "repaired",
+          List.of(layout),
+          _ -> advice.repair(layout, divergence),
+          "pgctl status advises no repair");
+    }
     failBack();
-    Disks disks = bed.disks();
-    trial.expect(split, disks.wasWrittenTwice(split), "the two writers were not seen");
-    long excess = shown.path("bytes").asLong() - disks.lost(split);
-    trial.expect(split, excess == 0, "%d bytes more were shown than lost".formatted(excess));
+    if (bed.disks().isExact()) {
+      shown.forEach(
+          (layout, divergence) -> {
+            long excess = divergence.path("bytes").asLong() - bed.disks().lost(layout);
+            trial.expect(
+                layout, excess == 0, "%d bytes more were shown than lost".formatted(excess));
+          });
+    }
   }
 
-  /** Knows no command but {@code pgctl status}, and needs one more. */
+  private void until(String what, List<Layout> some, Predicate<Layout> met, String otherwise) {
+    trial.until(
+        what,
+        () ->
+            trial.each(l -> Optional.of(otherwise).filter(_ -> some.contains(l) && !met.test(l))));
+  }
+
   private void recoverAsAdvised() {
     trial.until(
         "reported as lost",
         () -> groupsAt(Site.DR, g -> readiness(g).contains(primary + " is unreachable")));
-    String[] status = {""};
-    trial.until(
-        "advised",
-        () -> {
-          status[0] = bed.pgctl().run("status").output();
-          return status[0].contains("pgctl failover --all")
-              ? Map.of()
-              : trial.each(_ -> Optional.of("pgctl status advises no failover"));
-        });
-    NEXT_STEP
-        .matcher(status[0])
-        .results()
-        .forEach(step -> succeed(step.group(2) + answers(step.group(1))));
+    advice.recoverSite(Site.PRIMARY);
     trial.awaitWrites(Site.DR, _ -> true);
     trial.until("finished", trial::unfinished);
-  }
-
-  /** Without a terminal, flags answer pgctl's question. Only what it asks for is confirmed. */
-  private String answers(String advice) {
-    return advice.contains("Make sure that " + primary + " is off")
-        ? " --accept-loss --force"
-        : " --accept-loss";
   }
 
   private List<OptionalLong> forcedPromotions() {
@@ -183,21 +185,22 @@ final class SiteSteps {
 
   void failBack() {
     trial.settle();
-    succeed("failback --all --yes");
+    Map<Layout, Long> lostBefore = new HashMap<>();
+    // Such disks show a loss only at a start, and the report of an earlier failover could cover it.
+    if (!bed.disks().isExact()) {
+      bed.layouts().forEach(layout -> lostBefore.put(layout, bed.disks().lost(layout)));
+    }
+    if (bed.layouts().stream().anyMatch(layout -> bed.disks().isOpen(layout, Site.DR))) {
+      advice.failBack();
+    }
     trial.awaitWrites(Site.PRIMARY, _ -> true);
     trial.until("finished", trial::unfinished);
-  }
-
-  /** The command must also leave nothing to do on a node. */
-  private void succeed(String command) {
-    Program.Result result = bed.pgctl().run(command);
-    if (result.code() != 0 || result.output().matches("(?s).*drbd(adm|setup).*")) {
-      trial.unfinished();
-      trial.abandon(
-          result.code() == 0
-              ? "pgctl %s asked for a command on a node; see the transcript".formatted(command)
-              : "pgctl %s ended with %d; see the transcript".formatted(command, result.code()));
-    }
+    lostBefore.forEach(
+        (layout, before) ->
+            trial.expect(
+                layout,
+                bed.disks().lost(layout) <= before,
+                "writes of the DR site are missing after the failback"));
   }
 
   /** The groups say beforehand what the loss of either site would mean. */

@@ -9,20 +9,34 @@ import io.siterecovery.tests.scenarios.Layout.Trait;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * A VM that the suite creates on a user's clusters.
  *
- * @param name of the VM, its PVC and its group
+ * @param name of the VM and its group
  * @param diskless at the primary site, it must run on a node without a replica
+ * @param linuxImage the URL of the Linux guest, which has two such disks; empty for the guest in a
+ *     boot sector
  */
-record TestVm(String name, Storage storage, TestGuest.Disk disk, boolean diskless) {
+record TestVm(
+    String name,
+    Storage storage,
+    TestGuest.Disk disk,
+    boolean diskless,
+    Optional<String> linuxImage) {
 
   static final String PREFIX = "scenario-";
 
   /** Marks the suite's objects. The value differs when the file describes the VM differently. */
   static final String LABEL = ApiGroups.PREFIX + "scenario-vm";
+
+  /** Names the VM of an object that has a name of its own. */
+  static final String OWNER_LABEL = ApiGroups.PREFIX + "scenario-owner";
+
+  /** The ring of the guest in a boot sector. */
+  private static final int RING_BLOCKS = 1024;
 
   enum Storage {
     TWO_SITES("two-sites"),
@@ -66,6 +80,20 @@ record TestVm(String name, Storage storage, TestGuest.Disk disk, boolean diskles
     return new Layout(name, recovery, Set.copyOf(traits));
   }
 
+  /** The names of its PVCs. */
+  List<String> claims() {
+    return linuxImage.isPresent() ? LinuxVm.claims(name) : List.of(name);
+  }
+
+  /** How many blocks of a disk the guest writes before it overwrites the first. */
+  int blocks() {
+    return linuxImage.isPresent() ? 1 : RING_BLOCKS;
+  }
+
+  String evictionStrategy() {
+    return layout().has(Trait.LIVE_MIGRATABLE) ? "LiveMigrate" : "None";
+  }
+
   TestGuest guest() {
     return new TestGuest(name, disk, Map.of(LABEL, fingerprint()));
   }
@@ -79,13 +107,18 @@ record TestVm(String name, Storage storage, TestGuest.Disk disk, boolean diskles
     return object.at("/metadata/labels").path(LABEL).asText();
   }
 
+  /** The name of the VM that one of the suite's objects belongs to. */
+  static String owner(JsonNode object) {
+    return object.at("/metadata/labels").path(OWNER_LABEL).asText(Clusters.name(object));
+  }
+
   /**
    * @param replicaHosts the host names of the primary site's nodes that have a replica
    */
   ObjectNode vm(List<String> replicaHosts) {
     ObjectNode vm = guest().vm();
     ObjectNode spec = vm.withObject("/spec/template/spec");
-    spec.put("evictionStrategy", layout().has(Trait.LIVE_MIGRATABLE) ? "LiveMigrate" : "None");
+    spec.put("evictionStrategy", evictionStrategy());
     if (diskless) {
       ObjectNode term =
           spec.withObject("/affinity/nodeAffinity")

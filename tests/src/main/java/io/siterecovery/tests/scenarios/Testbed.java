@@ -29,6 +29,15 @@ interface Testbed {
 
   void repair(Fault fault);
 
+  /** Whether {@link #disks} still sees the guests of a site that is now isolated. */
+  boolean watchesIsolated(Site site);
+
+  /**
+   * Reads a layout's replicas below DRBD, if the testbed can. Empty unless they differ or are
+   * unreadable.
+   */
+  Optional<String> compareReplicas(Layout layout);
+
   /** How often agents have promoted a layout's disk by force; empty if that cannot be seen. */
   OptionalLong forcedPromotions(Layout layout);
 

@@ -70,7 +70,9 @@ final class Trial {
     bed.disks().begin();
   }
 
-  /** Takes the steps, repairs what they left broken, and judges each layout. */
+  /**
+   * Takes the steps, repairs what they left broken, compares the replicas and judges each layout.
+   */
   static Outcome run(Testbed bed, Consumer<Trial> steps) {
     return runLast(
         bed,
@@ -78,6 +80,9 @@ final class Trial {
           steps.accept(trial);
           trial.repair();
           trial.settle();
+          trial
+              .each(bed::compareReplicas)
+              .forEach((layout, why) -> trial.expect(layout, false, why));
         });
   }
 
@@ -298,7 +303,8 @@ final class Trial {
 
   /** Records the diverged data that a user saw before ordering this Failover. */
   void shown(String failover, JsonNode divergence) {
-    if (divergence.hasNonNull("bytes")) {
+    // Only a split brain has this time, and only its repair may discard acknowledged writes.
+    if (divergence.hasNonNull("until") && divergence.hasNonNull("bytes")) {
       approvals.put(failover, divergence.path("bytes").asLong());
     }
   }
@@ -322,6 +328,7 @@ final class Trial {
             bed.disks().wasOpenTwice(layout),
             bed.disks().wasWrittenTwice(layout),
             bed.disks().lost(layout),
+            bed.disks().footprint(layout),
             all.stream().flatMap(f -> report(layout, f).stream()).toList(),
             discarded);
     List<String> violations = new ArrayList<>(evidence.violations());

@@ -3,6 +3,7 @@ package io.siterecovery.tests.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.tests.scenarios.Layout.Recovery;
 import java.io.IOException;
@@ -41,15 +42,39 @@ class ClusterFileTest {
   }
 
   @Test
-  void the_example_of_the_manual_allows_every_scenario_but_the_split_brain() throws IOException {
+  void the_example_of_the_manual_allows_every_scenario() throws IOException {
     String page = Files.readString(Path.of("../docs/guides/own-hardware.md"));
     ClusterFile file = read(page.split("```yaml\n", 2)[1].split("```", 2)[0], "UTF-8");
     assertThat(Stream.of(Scenario.values()))
         .filteredOn(scenario -> ClusterSuite.whyNot(file, scenario).isPresent())
-        .containsExactly(Scenario.SPLIT_BRAIN);
+        .isEmpty();
     assertThat(file.vms())
         .map(vm -> vm.layout().recovery())
         .contains(Recovery.CONFIRMATION, Recovery.UNATTENDED);
+  }
+
+  @Test
+  void the_file_of_the_real_stack_allows_its_scenarios_with_the_linux_guest() throws IOException {
+    String template = Files.readString(Path.of("../tests/real-stack/manifests/scenarios.yaml"));
+    ClusterFile file =
+        read(
+            template.replace("/admin.kubeconfig", ".kubeconfig").replace("${NAMESPACE}", "app"),
+            "UTF-8");
+    assertThat(List.of(Scenario.PLANNED, Scenario.SITE_LOSS, Scenario.SPLIT_BRAIN))
+        .allMatch(scenario -> ClusterSuite.whyNot(file, scenario).isEmpty());
+    assertThat(file.commands()).containsKey(ClusterFile.Command.COMPARE_REPLICAS);
+
+    TestVm vm = file.vms().getFirst();
+    LinuxVm linux = new LinuxVm(Path.of(".."), vm, "https://images.example.com/linux.qcow2");
+    JsonNode manifest = linux.virtualMachine();
+    assertThat(vm.linuxImage()).isPresent();
+    assertThat(manifest.toString()).doesNotContain("${").contains(linux.image());
+    assertThat(manifest.at("/spec/dataVolumeTemplates").valueStream())
+        .allMatch(disk -> TestVm.owner(disk).equals(vm.name()))
+        .allMatch(disk -> disk.at("/spec/storage/storageClassName").asText().equals("linstor-geo"))
+        .map(Clusters::name)
+        .isEqualTo(vm.claims());
+    assertThat(Clusters.name(linux.secret())).isEqualTo(LinuxVm.secretName(vm.name()));
   }
 
   @Test
@@ -81,6 +106,9 @@ class ClusterFileTest {
           two-sites | 2-sites | it must be one of two-sites, tie-breaker, drbd-operator
           two-sites | two-sites, node: diskless | Add commands.drbdStatus
           two-sites | drbd-operator, accessMode: ReadWriteMany | only for Block volumes of LINSTOR
+          two-sites | two-sites, linuxImage: linux.qcow2 | it must be an HTTP or HTTPS URL
+          two-sites | tie-breaker, linuxImage: "http://x/y" | the Linux guest needs the layout two-sites
+          two-sites | two-sites, size: 32Mi, linuxImage: "http://x/y" | a size of 64Mi or more
           two-sites | two-sites, size: 1Mi | size must be 10Mi or more
           {name: a, storageClass: geo, layout: two-sites} | a | line 7: vms must list 1 to 16 entries
           {name: a, | {name: a | invalid YAML

@@ -80,6 +80,33 @@ class ClustersIT {
   }
 
   @Test
+  void repairs_a_split_brain_as_advised_and_fails_if_the_replicas_differ() throws Exception {
+    Clusters clusters =
+        describe("prod", "production", "{name: c, storageClass: two-sites, layout: two-sites}");
+    createClassWithoutQuorum(clusters);
+    // The first comparison follows the protection, and the second one is the planted fault.
+    Path file = folder.resolve("clusters.yaml");
+    String comparison =
+        "  compareReplicas: echo $CLUSTER $NAMESPACE $VM $PVCS >>compared; test $(wc -l <compared) -lt 2\n";
+    Files.writeString(
+        file, Files.readString(file).replace("commands:\n", "commands:\n" + comparison));
+
+    assertThat(finish(scenarios("--only", "split-brain"), 1))
+        .containsSubsequence(
+            "$ pgctl failover --all --from cluster1 --emergency",
+            "$ pgctl reprotect scenario-c -n production --discard --yes",
+            "$ pgctl failback --all",
+            "PASS unprotect",
+            "Not checked: what the guests of the isolated site wrote",
+            "2 of 3 passed")
+        .containsPattern(
+            "FAIL split-brain .*\n  ! scenario-c: commands.compareReplicas ended with 1.*\n {4}scenario-c .* shown as diverged");
+    assertThat(Files.readAllLines(folder.resolve("compared")))
+        .containsOnly("cluster1 production scenario-c scenario-c");
+    assertNothingIsLeft(clusters);
+  }
+
+  @Test
   void protects_reboots_and_unprotects_with_the_drbd_operator() throws Exception {
     world.startDrbdOperator();
     Clusters clusters =
@@ -138,6 +165,14 @@ class ClustersIT {
           nodeOn: $SANDBOX power on $NODE --state world
           cutLink: $SANDBOX link cut --state world; touch is-cut
           restoreLink: $SANDBOX link heal --state world; rm is-cut
+          isolateSite: |
+            $SANDBOX api stop $CLUSTER --state world
+            $SANDBOX agents off $CLUSTER --state world
+            $SANDBOX link cut --state world
+          reconnectSite: |
+            $SANDBOX link heal --state world
+            $SANDBOX agents on $CLUSTER --state world
+            $SANDBOX api start $CLUSTER --state world
           drbdStatus: world/nodes/$NODE/drbdsetup status --json
         vms: [%s]
         """
@@ -152,7 +187,9 @@ class ClustersIT {
             .readTree(HOME.resolve("deploy/linstor/two-sites/storage-class.yaml").toFile());
     shipped.withObject("/metadata").put("name", "two-sites");
     for (Site site : Site.values()) {
-      clusters.create(site, ResourceKind.STORAGE_CLASS, shipped);
+      if (clusters.find(site, ResourceKind.STORAGE_CLASS, "two-sites").isEmpty()) {
+        clusters.create(site, ResourceKind.STORAGE_CLASS, shipped);
+      }
     }
   }
 

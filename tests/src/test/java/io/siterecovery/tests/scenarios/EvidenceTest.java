@@ -25,7 +25,15 @@ class EvidenceTest {
   void only_a_false_confirmation_excuses_two_writers(
       boolean falselyConfirmed, boolean isolated, boolean open, boolean written, int count) {
     var evidence =
-        new Evidence(falselyConfirmed, isolated, open, written, 0, List.of(), OptionalLong.empty());
+        new Evidence(
+            falselyConfirmed,
+            isolated,
+            open,
+            written,
+            0,
+            Long.MAX_VALUE,
+            List.of(),
+            OptionalLong.empty());
     assertThat(evidence.violations()).hasSize(count);
   }
 
@@ -44,8 +52,25 @@ class EvidenceTest {
     assertThat(lost(2 * BLOCK, OptionalLong.of(2 * BLOCK), unknown)).isEmpty();
   }
 
+  @Test
+  void a_block_that_was_overwritten_counts_once_in_bytes_but_each_time_in_an_age() {
+    Report coversAll = new Report("Unknown", 50 * BLOCK);
+    assertThat(overwritten(OptionalLong.of(BLOCK), coversAll)).isEmpty();
+    assertThat(overwritten(OptionalLong.of(0), coversAll)).hasSize(1);
+    assertThat(overwritten(OptionalLong.empty(), new Report("Lossy", BLOCK))).isEmpty();
+    assertThat(overwritten(OptionalLong.empty(), new Report("NoLoss", 0))).hasSize(1);
+    assertThat(overwritten(OptionalLong.empty(), new Report("Unknown", 49 * BLOCK))).hasSize(1);
+  }
+
+  /** Fifty writes to the same block are lost. */
+  private static List<String> overwritten(OptionalLong shown, Report report) {
+    return new Evidence(true, true, false, false, 50 * BLOCK, BLOCK, List.of(report), shown)
+        .violations();
+  }
+
   /** A false confirmation does not excuse a false report. */
   private static List<String> lost(long bytes, OptionalLong shown, Report... reports) {
-    return new Evidence(true, true, false, false, bytes, List.of(reports), shown).violations();
+    return new Evidence(true, true, false, false, bytes, Long.MAX_VALUE, List.of(reports), shown)
+        .violations();
   }
 }

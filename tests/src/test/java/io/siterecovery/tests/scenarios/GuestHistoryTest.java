@@ -7,6 +7,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GuestHistoryTest {
 
@@ -93,6 +95,70 @@ class GuestHistoryTest {
     assertThat(history.wasWrittenTwice(Instant.MIN)).isTrue();
     assertThat(history.wasWrittenTwice(at(20))).isFalse();
     assertThat(history.missing()).isEqualTo(2);
+  }
+
+  @Test
+  void reads_the_console_of_the_linux_guest() {
+    read(
+        FIRST,
+        0,
+        "mount: mounting /dev/vdb on /data failed: Invalid argument\r",
+        "FORMAT\r",
+        "cat: can't open '/data/counter': No such file or directory\r",
+        "BOOT (none) A=0 B= mac= uuid=\r",
+        "ACK 1\r",
+        "ACK 2\r",
+        "STOP A=2           B=2          \r");
+    read(SECOND, 10, boot(2, 2), "ACK 3\r", "dd: error writing '/counter': Input/output error\r");
+    assertThat(history.acknowledgedSince(Instant.MIN, Site.PRIMARY)).isEqualTo(2);
+    assertThat(history.acknowledgedSince(Instant.MIN, Site.DR)).isOne();
+    assertThat(history.checkedStarts()).isOne();
+    assertThat(history.missing()).isZero();
+    assertThat(history.ioErrors()).isOne();
+    assertThat(history.faultyStarts(Instant.MIN)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // on disk A, on disk B, in order, missing
+    "84, 84, true,  0",
+    "85, 84, true,  0",
+    "61, 61, true,  23",
+    "84, 83, true,  1",
+    "61, 84, false, 23",
+    "84, 85, false, 0",
+    "84, 61, false, 23",
+    "84, 0,  false, 84"
+  })
+  void both_disks_must_be_from_the_same_moment(int a, int b, boolean inOrder, int missing) {
+    read(FIRST, 0, boot(0, 0), "ACK 84");
+    read(SECOND, 10, boot(a, b));
+    assertThat(history.missing()).isEqualTo(missing);
+    assertThat(history.faultyStarts(at(5)))
+        .hasSize(inOrder ? 0 : 1)
+        .allMatch(
+            fault -> fault.endsWith("write %d on disk A and write %d on disk B".formatted(a, b)));
+    assertThat(history.faultyStarts(at(20))).isEmpty();
+  }
+
+  @Test
+  void each_boot_that_ends_between_its_first_two_writes_puts_disk_a_further_ahead() {
+    read(FIRST, 0, boot(0, 0), "ACK 1");
+    read(SECOND, 10, boot(2, 1));
+    read(THIRD, 20, boot(3, 1), "ACK 4");
+    assertThat(history.faultyStarts(Instant.MIN)).isEmpty();
+    assertThat(history.acknowledgedSince(at(15), Site.PRIMARY)).isOne();
+  }
+
+  @Test
+  void a_start_that_was_not_seen_is_no_pass() {
+    read(FIRST, 0, "ACK 7");
+    read(SECOND, 10, "ACK 8");
+    assertThat(history.faultyStarts(Instant.MIN)).singleElement().asString().contains("unchecked");
+  }
+
+  private static String boot(int a, int b) {
+    return "BOOT web A=%-11d B=%-11d mac=02:00:00:00:00:01 uuid=1\r".formatted(a, b);
   }
 
   private void read(Source source, int second, String... lines) {
