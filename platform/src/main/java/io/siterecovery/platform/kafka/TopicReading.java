@@ -89,6 +89,7 @@ final class TopicReading {
     highestOffset = over ? offset : Math.max(highestOffset, offset);
     latestTimestamp = Math.max(latestTimestamp, timestamp);
     if (over) {
+      parkedUpTo = -1;
       subscriptions.forEach(TopicSubscription::startOver);
     }
     return over;

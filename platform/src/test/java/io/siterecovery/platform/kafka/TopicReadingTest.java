@@ -35,6 +35,18 @@ class TopicReadingTest {
   }
 
   @Test
+  void a_recreated_topic_parks_its_records_at_offsets_that_were_parked_before() {
+    assertThat(reading.startsOver(5, 100)).isFalse();
+    assertThat(reading.park(5)).isTrue();
+    reading.rewound();
+    assertThat(reading.startsOver(5, 100)).isFalse();
+    assertThat(reading.park(5)).as("the same record").isFalse();
+
+    assertThat(reading.startsOver(0, 200)).isTrue();
+    assertThat(reading.park(0)).isTrue();
+  }
+
+  @Test
   void of_a_flood_of_poison_the_log_names_one_record_a_second() {
     long begun = Long.MAX_VALUE - 1;
 
