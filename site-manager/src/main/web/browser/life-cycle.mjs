@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import {
@@ -427,6 +428,14 @@ const steps = {
     await see(page, 'Fail over to cluster2 instead, or ask an administrator');
     await kubectl('cluster1', 'create clusterrole nodes --verb=get,update --resource=nodes');
     await kubectl('cluster1', 'create clusterrolebinding nodes --clusterrole=nodes --serviceaccount=production:owner');
+    await click(page.getByRole('dialog'), 'Recover VMs');
+    await see(page, 'you may not list the ProtectionGroups of all namespaces');
+    await inspect(page, 'node-refused', ['desktop']);
+    await kubectl('cluster1', 'apply -f', join(SANDBOX, '../../deploy/rbac-node-recovery.yaml'));
+    await kubectl(
+      'cluster1',
+      'create clusterrolebinding recovery --clusterrole=siterecovery-node-recovery --serviceaccount=production:owner',
+    );
     await submit(page, 'Recover VMs');
     await see(page, `${node} is down, with replicas of`);
     await page.locator('[data-severity=Critical]').first().waitFor({ state: 'detached' });

@@ -91,6 +91,9 @@ export const failoverOf = memoized(({ name, object: { meta, spec, status = {} } 
   conditions: status.conditions ?? [],
 }));
 
+/** Whether it has finished, and has recovered all VMs. */
+export const hasSucceeded = ({ state, notRecovered }: Failover) => state === 'completed' && !notRecovered;
+
 export const isOpen = (failover?: Failover) => failover?.state === 'running' || failover?.state === 'pending';
 
 /** Green only if every VM was recovered and no data was lost. */

@@ -8,15 +8,17 @@ import { Message } from '../../components/Text';
 import { useDeployment } from '../../feed/context';
 import { count, someOf, sum } from '../../lib/format';
 import { command } from '../../lib/shell';
+import { hasSucceeded, isOpen } from '../../model/failover';
 import { siteOfNode } from '../../model/finding';
-
+import { wouldStart } from '../../model/forecast';
 import type { Group } from '../../model/group';
 import { otherSite, type Site } from '../../model/site';
 import { Checking, Preview } from '../failover/Preview';
 import { startAll, useFailoverRequest, useForecasts } from '../failover/requests';
 import { WriteError } from '../groups/WriteError';
 
-const FENCE_TIMEOUT_MS = 60_000;
+/** As pgctl node recover. */
+const FAILOVER_TIMEOUT_MS = 600_000;
 
 /** Brings back the VMs of a dead node, as pgctl node recover does. */
 export default function NodeDialog({ node, site }: { node: string; site: Site }) {
@@ -48,24 +50,33 @@ export default function NodeDialog({ node, site }: { node: string; site: Site })
     isConfirmed: true,
     reason: `node down: ${someOf(nodes)}`,
   });
-  const hasStarted = useRef(false);
+  /** Once this dialog has started failovers: their groups, and the failovers that existed before. */
+  const started = useRef<{ groups: string[]; earlier: Set<string> }>(undefined);
+  const haveSucceeded = async (ids: string[]) => {
+    if (!ids.every((id) => started.current?.groups.includes(id))) return false;
+    const ended = await connection.waitFor((now) => {
+      const own = ids.flatMap(
+        (id) => now.failovers.find((one) => one.group === id && !started.current?.earlier.has(one.name)) ?? [],
+      );
+      return own.length === ids.length && !own.some(isOpen) ? own : undefined;
+    }, FAILOVER_TIMEOUT_MS);
+    return !!ended?.every(hasSucceeded);
+  };
   const submit = async () => {
-    if (failover.vms && !hasStarted.current) {
+    if (failover.vms && !started.current) {
+      const earlier = new Set(state.failovers.map((one) => one.name));
       await startAll(failover.start);
-      hasStarted.current = true;
+      const groups = (forecasts ?? []).filter((one) => wouldStart(one, true)).map((one) => one.group.id);
+      started.current = { groups, earlier };
     }
     if (!staying.length) return;
     // The taint would restart these VMs too, on the data that made a failover necessary.
-    const mustLeave = leaving.map((group) => group.id);
-    const haveLeft = await connection.waitFor(
-      (now) => now.groups.every((one) => !mustLeave.includes(one.id) || one.activeSite !== site.name),
-      FENCE_TIMEOUT_MS,
-    );
-    if (!haveLeft)
+    const failedOver = leaving.map((group) => group.id);
+    if (!(await haveSucceeded(failedOver)))
       throw new Error(
         `The other VMs were not restarted, because that would also restart those that have not failed over, which may lose data. Check Operations. To restart them all anyway, run: ${command('pgctl node recover', nodes, { to: site.name })}`,
       );
-    await request('POST', pathOf(name, 'sites', site.name, 'nodes', node, 'out-of-service'), {});
+    await request('POST', pathOf(name, 'sites', site.name, 'nodes', node, 'out-of-service'), { failedOver });
   };
 
   return (
@@ -95,7 +106,8 @@ export default function NodeDialog({ node, site }: { node: string; site: Site })
             'VM',
           )}{' '}
           ({someOf(restarts.flatMap((one) => one.subjects.map((vm) => vm.name)))}). The node is marked as out of
-          service, which also restarts its other pods and VMs, in all namespaces.
+          service, which also restarts its other pods and VMs, in all namespaces. That is refused if a protected VM of
+          any deployment could lose data.
         </Content>
       )}
       {leaving.length > 0 && (

@@ -18,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Writes of groups: which token goes to which cluster, and what an edit may overwrite. */
+/**
+ * Writes of groups and nodes: which token goes to which cluster, and what an edit may overwrite.
+ */
 @Tag("console")
 class ObjectRoutesIT {
 
@@ -44,6 +47,10 @@ class ObjectRoutesIT {
   private final Vertx vertx = Vertx.vertx();
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<Call> calls = new CopyOnWriteArrayList<>();
+
+  /** The bodies of further paths. An empty one is forbidden. */
+  private final Map<String, String> bodies = new ConcurrentHashMap<>();
+
   private String url = "";
 
   @BeforeEach
@@ -91,6 +98,9 @@ class ObjectRoutesIT {
                       path.split("/", -1)[1], request.method().name(), token, body.toString()));
               if (token.equals("expired")) {
                 request.response().setStatusCode(401).end("{}");
+              } else if (bodies.containsKey(path)) {
+                String known = bodies.getOrDefault(path, "");
+                request.response().setStatusCode(known.isEmpty() ? 403 : 200).end(known);
               } else if (path.endsWith("accessreviews")) {
                 request.response().end("{\"status\": {\"allowed\": true}}");
               } else {
@@ -150,6 +160,33 @@ class ObjectRoutesIT {
         .filteredOn(call -> call.method().equals("PUT"))
         .extracting(call -> new JsonObject(call.body()).encode())
         .containsExactly(new JsonObject(STORED).put("spec", JsonObject.of("priority", 1)).encode());
+  }
+
+  @Test
+  void a_node_is_tainted_only_if_no_deployment_and_no_replica_can_lose_data() throws Exception {
+    String ada = logIn("ada-quorum");
+    assertThat(logInAtSite("east", "ada-east", ada)).isEqualTo(200);
+    String taint = "/api/deployments/prod/sites/east/nodes/n1/out-of-service";
+    String groups = "/east/apis/siterecovery.trilio.io/v1alpha1/protectiongroups";
+    String satellite = "/east/apis/piraeus.io/v1/linstorsatellites/n1";
+    String left = "{\"failedOver\": [\"staging/db\"]}";
+
+    bodies.put(groups, "");
+    assertThat(send("POST", taint, left, ada).body()).contains("you may not list");
+    bodies.put(
+        groups,
+        """
+    {"items": [{"metadata": {"namespace": "staging", "name": "db"}, "status": {"findings": [
+      {"reason": "HostLost", "about": {"name": "n1"}, "action": {"name": "east", "target": "west"}}]}}]}""");
+    assertThat(send("POST", taint, "{}", ada).body()).contains("staging/db cannot restart");
+    bodies.put(satellite, "{\"spec\": {\"deletionPolicy\": \"Delete\"}}");
+    assertThat(send("POST", taint, left, ada).body()).contains("the deletionPolicy Delete");
+    assertThat(send("POST", taint, "{\"failedOver\": [1]}", ada).statusCode()).isEqualTo(400);
+    assertThat(calls).extracting(Call::method).doesNotContain("PUT");
+
+    bodies.put(satellite, "{\"spec\": {\"deletionPolicy\": \"Retain\"}}");
+    assertThat(send("POST", taint, left, ada).statusCode()).isEqualTo(200);
+    assertThat(calls.getLast().body()).contains("node.kubernetes.io/out-of-service");
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.siterecovery.pgctl.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.common.OutOfService;
+import io.siterecovery.common.OutOfServiceCheck;
+import io.siterecovery.common.OutOfServiceCheck.Reply;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -13,6 +15,7 @@ import io.siterecovery.pgctl.output.Question;
 import io.siterecovery.pgctl.output.Terminal;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The Node object of a machine that the user says is off. It is read and changed with the user's
@@ -57,8 +60,33 @@ record DeadNode(Site site, String name) {
   }
 
   /** A Node that was deleted needs no taint, because its pods are deleted with it. */
+  private boolean needsTaint() {
+    return read().filter(node -> !OutOfService.isMarked(node)).isPresent();
+  }
+
+  /**
+   * Why the taint could lose data.
+   *
+   * @param exempt see {@link OutOfServiceCheck#refusal}
+   */
+  Optional<String> refusal(Set<String> exempt) {
+    return needsTaint()
+        ? new OutOfServiceCheck(name, site.name(), this::get).refusal(exempt)
+        : Optional.empty();
+  }
+
+  private Reply get(String path) {
+    try {
+      return site.api().find(path).<Reply>map(Reply.Found::new).orElseGet(Reply.NotFound::new);
+    } catch (Failure e) {
+      return e.kind() == Failure.Kind.FORBIDDEN
+          ? new Reply.Forbidden()
+          : new Reply.Failed(e.sentence());
+    }
+  }
+
   void markOutOfService(Terminal terminal) {
-    if (read().filter(node -> !OutOfService.isMarked(node)).isEmpty()) {
+    if (!needsTaint()) {
       return;
     }
     ObjectEdits.edit(

@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl.node;
 
+import io.siterecovery.common.OutOfServiceCheck;
+import io.siterecovery.common.OutOfServiceCheck.Risk;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cli.Seconds;
@@ -18,6 +20,7 @@ import io.siterecovery.pgctl.overview.ClusterSurvey;
 import io.siterecovery.pgctl.overview.Overview;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -80,7 +83,15 @@ final class RecoverNodeCommand implements Callable<Integer> {
       description = "How long to wait for the VMs (default: 600).")
   private int timeout = 600;
 
-  @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters;
+
+  RecoverNodeCommand() {
+    this(new Connection());
+  }
+
+  RecoverNodeCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
 
   @Override
   public Integer call() {
@@ -96,19 +107,31 @@ final class RecoverNodeCommand implements Callable<Integer> {
                         new UsageError(
                             "--to must be a workload cluster, not "
                                 + Failure.quoted(String.valueOf(to))));
-    NodeRecovery plan =
-        NodeRecovery.of(
-            new Overview(ClusterSurvey.of(clusters, clusters.namespace)), nodes, target);
+    Overview overview = new Overview(ClusterSurvey.of(clusters, clusters.namespace));
+    NodeRecovery plan = NodeRecovery.of(overview, nodes, target);
     if (plan.vms() == 0) {
       terminal.success(
           "Nothing to do: no protected VMs are down with " + String.join(" or ", nodes));
       return 0;
     }
-    print(plan, terminal);
+    List<Risk> accepted = plan.site().equals(target) ? risks(overview) : List.of();
+    print(plan, accepted, terminal);
+    List<DeadNode> dead = nodes.stream().map(node -> new DeadNode(plan.site(), node)).toList();
+    Set<String> exempt =
+        Stream.concat(
+                accepted.stream().map(Risk::group),
+                plan.failovers().stream().map(one -> one.group().id()))
+            .collect(Collectors.toSet());
+    if (!plan.restarts().isEmpty()) {
+      refusal(dead, exempt)
+          .ifPresent(
+              why -> {
+                throw new Failure(Failure.Kind.REFUSED, "nothing was changed: " + why);
+              });
+    }
     if (dryRun) {
       return plan.failovers().isEmpty() ? 0 : failover(plan).run();
     }
-    List<DeadNode> dead = nodes.stream().map(node -> new DeadNode(plan.site(), node)).toList();
     dead.forEach(node -> node.requireSilent(terminal));
     if (!isConfirmed(plan, terminal)) {
       return Outcome.REFUSED.code();
@@ -125,11 +148,31 @@ final class RecoverNodeCommand implements Callable<Integer> {
               .formatted(plan.site().name(), plan.site().name()));
       return failedOver;
     }
+    // The question and the failovers took time, in which other groups may have changed.
+    Optional<String> refusal = refusal(dead, exempt);
+    if (refusal.isPresent()) {
+      terminal.failure("The VMs were not restarted: " + refusal.get());
+      return (plan.failovers().isEmpty() ? Outcome.REFUSED : Outcome.INCOMPLETE).code();
+    }
     dead.forEach(node -> mark(node, terminal));
     return new RestartWatch(plan, nodes, to != null).await(clusters, timeout);
   }
 
-  private void print(NodeRecovery plan, Terminal terminal) {
+  /** A user who chooses the nodes' own site accepts these, but not those of groups out of sight. */
+  private List<Risk> risks(Overview overview) {
+    return overview.groups().stream()
+        .flatMap(
+            group ->
+                nodes.stream()
+                    .flatMap(node -> OutOfServiceCheck.risk(node, group.resource()).stream()))
+        .toList();
+  }
+
+  private static Optional<String> refusal(List<DeadNode> dead, Set<String> exempt) {
+    return dead.stream().flatMap(node -> node.refusal(exempt).stream()).findFirst();
+  }
+
+  private void print(NodeRecovery plan, List<Risk> accepted, Terminal terminal) {
     Table table = new Table("GROUP", "VMS DOWN", "ACTION");
     plan.restarts()
         .forEach(
@@ -146,9 +189,11 @@ final class RecoverNodeCommand implements Callable<Integer> {
                     UserText.names(one.finding().subjects(), Finding.Subject::name),
                     "fail over the whole group"));
     table.lines().forEach(terminal::println);
-    Stream.concat(plan.restarts().stream(), plan.failovers().stream())
-        .filter(one -> !one.restartsHere())
-        .flatMap(one -> one.finding().details().stream())
+    Stream.concat(
+            Stream.concat(plan.restarts().stream(), plan.failovers().stream())
+                .filter(one -> !one.restartsHere())
+                .flatMap(one -> one.finding().details().stream()),
+            accepted.stream().map(Risk::why))
         .distinct()
         .forEach(terminal::warning);
     if (!plan.restarts().isEmpty()) {
