@@ -10,6 +10,7 @@ import { isOpen } from '../../model/failover';
 import { blockedForecast, countOf, type Forecast, forecastOf, wouldStart } from '../../model/forecast';
 import type { Group } from '../../model/group';
 import { type FollowedPlan, forecastsOf } from '../../model/site-recovery';
+import { createRun, splitIntoRuns } from '../../model/site-runs';
 
 export interface FailoverOptions {
   target: string;
@@ -169,46 +170,71 @@ export function useFailoverRequest({ forecasts, isConfirmed, target, emergency, 
     };
   }
 
-  const manifest = requestManifest(
-    'RecoveryRun',
-    deployment,
-    requestName(`site-${type}`, suffix),
-    {
-      groups: starting.map(({ group, force, plan }) => ({ namespace: group.namespace, name: group.name, force, plan })),
-      targetCluster: target,
-      type,
-      reason,
-    },
-    session,
+  const runs = splitIntoRuns([...starting].sort((a, b) => a.group.priority - b.group.priority)).map(
+    (groups, index) => ({
+      groups,
+      hasPlans: groups.some((one) => one.plan),
+      manifest: requestManifest(
+        'RecoveryRun',
+        deployment,
+        requestName(`site-${type}`, index ? `${suffix}-${index + 1}` : suffix),
+        {
+          groups: groups.map(({ group, force, plan }) => ({
+            namespace: group.namespace,
+            name: group.name,
+            force,
+            plan,
+          })),
+          targetCluster: target,
+          type,
+          reason,
+        },
+        session,
+      ),
+    }),
   );
-  /** Returns what went wrong. A run is never a precondition: if it cannot be created, each group gets its own Failover. */
-  const start = async () => {
-    const refusal = await objects.create(deployment, manifest).then(
-      () => undefined,
-      (error: Error) => error,
-    );
-    // The run may exist. Another attempt finds it, whereas single failovers would overtake its stages.
-    if (refusal && hasStatus(refusal, 0, 502, 503, 504)) throw refusal;
-    setSuffix(uniqueSuffix(connection.now()));
-    if (refusal && hasStatus(refusal, 409))
-      throw new Error('Your earlier request has started. Check its progress under Operations.');
-    if (!refusal) return [];
+  const startSingly = async (groups: typeof starting) => {
     const queue = throttle();
     const errors = await Promise.all(
-      [...starting]
-        .sort((a, b) => a.group.priority - b.group.priority)
-        .map(({ group, force }) =>
-          queue(() => post(deployment, group, { target, emergency, force, reason })).then(
-            () => [],
-            (error: Error) => [`${group.id} was not started: ${error.message}`],
-          ),
+      groups.map(({ group, force }) =>
+        queue(() => post(deployment, group, { target, emergency, force, reason })).then(
+          () => [],
+          (error: Error) => [`${group.id} was not started: ${error.message}`],
         ),
+      ),
     );
-    return [
-      ...(planOf.size ? [`The groups were requested without their plans: ${refusal.message}`] : []),
-      ...errors.flat(),
-    ];
+    return errors.flat();
   };
+  /** Returns what went wrong. */
+  const start = async () => {
+    const errors: string[] = [];
+    const uncertain: string[] = [];
+    for (const { groups, hasPlans, manifest } of runs) {
+      const { name } = manifest.metadata;
+      const creation = await createRun(
+        () => objects.create(deployment, manifest),
+        () => objects.read(deployment, 'RecoveryRun', name),
+        hasPlans,
+      );
+      if (creation.outcome === 'Created') continue;
+      if (creation.outcome === 'Uncertain') {
+        uncertain.push(`Run ${name} may or may not have been created: ${creation.error.message}`);
+      } else if (hasStatus(creation.error, 409)) {
+        setSuffix(uniqueSuffix(connection.now()));
+        throw new Error('Your earlier request has started. Check its progress under Operations.');
+      } else {
+        if (hasPlans) errors.push(`The groups were requested without their plans: ${creation.error.message}`);
+        errors.push(...(await startSingly(groups)));
+      }
+    }
+    // The next attempt keeps the names, so that it finds the runs that exist.
+    if (uncertain.length)
+      throw new Error([...uncertain, ...errors, 'Try again, or choose to ignore the plans.'].join('\n'));
+    setSuffix(uniqueSuffix(connection.now()));
+    return errors;
+  };
+  const manifests = runs.map((run) => run.manifest);
+  const manifest = manifests.length > 1 ? { apiVersion: 'v1', kind: 'List', items: manifests } : manifests.at(0);
   return { vms, command: commands, manifest, start };
 }
 

@@ -319,7 +319,7 @@ public final class ApiServer {
       // The response is not from the API server, so only the status code is reported.
     }
     Failure refusal = refused(code, serverMessage, path);
-    throw new Failure(refusal.kind(), refusal.sentence(), pointer);
+    throw new Failure(refusal.kind(), refusal.sentence(), pointer, code >= 500);
   }
 
   /** LINSTOR lists errors among its successes, and marks them with the two highest bits. */

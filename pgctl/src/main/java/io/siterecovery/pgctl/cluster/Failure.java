@@ -32,15 +32,21 @@ public final class Failure extends RuntimeException {
 
   private final Kind kind;
   private final String pointer;
+  private final boolean inconclusive;
 
   public Failure(Kind kind, String message) {
     this(kind, message, "");
   }
 
   Failure(Kind kind, String message, String pointer) {
+    this(kind, message, pointer, kind == Kind.UNREACHABLE);
+  }
+
+  Failure(Kind kind, String message, String pointer, boolean inconclusive) {
     super(message, null, false, false);
     this.kind = kind;
     this.pointer = pointer;
+    this.inconclusive = inconclusive;
   }
 
   /** An error at a 1-based line of a file. */
@@ -95,6 +101,11 @@ public final class Failure extends RuntimeException {
   /** Whether the server rejected the credential, or the credential lacks a permission. */
   public boolean isRejection() {
     return kind == Kind.UNAUTHORIZED || kind == Kind.FORBIDDEN;
+  }
+
+  /** Whether a write may take effect all the same: the server did not respond, or it failed. */
+  public boolean isInconclusive() {
+    return inconclusive;
   }
 
   /** The message to show to the user. */

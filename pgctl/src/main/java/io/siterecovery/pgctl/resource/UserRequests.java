@@ -50,25 +50,43 @@ public final class UserRequests {
     return manifest.set("spec", spec);
   }
 
-  /** Retries once if the response is lost. The fixed name makes the retry idempotent. */
+  /**
+   * Retries once if the response is lost or the server fails. The fixed name makes the retry
+   * idempotent.
+   *
+   * @throws Failure an {@linkplain Failure#isInconclusive inconclusive} one if the object may still
+   *     appear
+   */
   public static void create(ApiServer api, ResourceKind kind, ObjectNode manifest) {
     api.user()
         .ifPresent(
             user -> manifest.withObject("/metadata/annotations").put(ApiGroups.ORDERED_BY, user));
-    String path = ApiServer.path(kind, manifest.at("/metadata/namespace").asText());
+    String namespace = manifest.at("/metadata/namespace").asText();
+    String path = ApiServer.path(kind, namespace);
     try {
       api.create(path, manifest);
     } catch (Failure e) {
-      if (e.kind() != Failure.Kind.UNREACHABLE) {
+      if (!e.isInconclusive()) {
         throw e;
       }
       try {
         api.create(path, manifest);
       } catch (Failure again) {
-        if (again.kind() != Failure.Kind.ALREADY_EXISTS) {
-          throw again;
+        if (again.kind() != Failure.Kind.ALREADY_EXISTS
+            && !isStored(
+                api, ApiServer.path(kind, namespace, manifest.at("/metadata/name").asText()))) {
+          // Not even a refusal of the second attempt says what has become of the first.
+          throw e;
         }
       }
+    }
+  }
+
+  private static boolean isStored(ApiServer api, String path) {
+    try {
+      return api.find(path).isPresent();
+    } catch (Failure e) {
+      return false;
     }
   }
 

@@ -129,8 +129,18 @@ final class SiteExecution {
               request -> requests.put(preview.group(), request),
               () -> watches.add(() -> Results.of(GroupResult.untouched(preview))));
     }
-    new SiteRun(options, catalog)
-        .start(requests)
+    SiteRun.Started started = new SiteRun(options, catalog).start(requests);
+    for (Group group : started.uncertain()) {
+      requests.remove(group);
+      // The exit code must not claim that nothing was changed.
+      watches.add(
+          () ->
+              Results.of(
+                  GroupResult.unfinished(
+                      Objects.requireNonNull(agreed.get(group)), Outcome.TIMED_OUT)));
+    }
+    started
+        .runs()
         .forEach(
             (run, groups) -> {
               groups.forEach(requests::remove);

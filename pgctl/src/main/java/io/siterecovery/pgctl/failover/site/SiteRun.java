@@ -22,11 +22,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * Requests a site recovery: a RecoveryRun that lists the previewed groups, each with its plan. The
  * control plane does the rest. A run is never a precondition, so the caller creates plain Failovers
- * for the groups whose run cannot be created.
+ * for the groups whose run is refused.
+ *
+ * <p>The console does the same in {@code site-runs.ts}. Both are tested against {@code
+ * site-runs.json}.
  */
 record SiteRun(FailoverOptions options, SiteCatalog catalog) {
 
@@ -34,10 +38,15 @@ record SiteRun(FailoverOptions options, SiteCatalog catalog) {
   private record Batch(Home home, FailoverRequest request) {}
 
   /**
-   * @param requests in priority order
-   * @return the runs that were created, each with its groups
+   * @param runs the runs that were created, each with its groups
+   * @param uncertain the groups whose run may exist. Plain Failovers would overtake its stages
    */
-  Map<StoredRun, List<Group>> start(Map<Group, FailoverRequest> requests) {
+  record Started(Map<StoredRun, List<Group>> runs, List<Group> uncertain) {}
+
+  /**
+   * @param requests in priority order
+   */
+  Started start(Map<Group, FailoverRequest> requests) {
     Map<Batch, List<Group>> batches = new LinkedHashMap<>();
     requests.forEach(
         (group, request) ->
@@ -46,14 +55,14 @@ record SiteRun(FailoverOptions options, SiteCatalog catalog) {
                 .map(home -> new Batch(home, shared(home.zone(), request)))
                 .ifPresent(
                     batch -> batches.computeIfAbsent(batch, _ -> new ArrayList<>()).add(group)));
-    Map<StoredRun, List<Group>> runs = new LinkedHashMap<>();
+    Started started = new Started(new LinkedHashMap<>(), new ArrayList<>());
     batches.forEach(
         (batch, groups) -> {
-          for (List<Group> part : split(groups)) {
-            create(batch, part, requests).ifPresent(run -> runs.put(run, part));
+          for (List<Group> part : split(groups, this::planName)) {
+            create(batch, part, requests, started);
           }
         });
-    return runs;
+    return started;
   }
 
   private static FailoverRequest shared(Zone zone, FailoverRequest request) {
@@ -67,17 +76,19 @@ record SiteRun(FailoverOptions options, SiteCatalog catalog) {
   }
 
   /** Keeps each run within its limits, and the groups of a plan in one run. */
-  private List<List<Group>> split(List<Group> groups) {
-    Map<String, List<Group>> units = new LinkedHashMap<>();
+  static <G> List<List<G>> split(List<G> groups, Function<G, Optional<String>> planName) {
+    Map<Object, List<G>> units = new LinkedHashMap<>();
     groups.forEach(
         group ->
             units
-                .computeIfAbsent(planName(group).orElse(group.id()), _ -> new ArrayList<>())
+                .computeIfAbsent(
+                    planName.apply(group).<Object>map(plan -> plan).orElse(group),
+                    _ -> new ArrayList<>())
                 .add(group));
-    List<List<Group>> parts = new ArrayList<>();
+    List<List<G>> parts = new ArrayList<>();
     int plans = 0;
-    for (List<Group> unit : units.values()) {
-      int own = planName(unit.getFirst()).isPresent() ? 1 : 0;
+    for (List<G> unit : units.values()) {
+      int own = planName.apply(unit.getFirst()).isPresent() ? 1 : 0;
       if (parts.isEmpty()
           || parts.getLast().size() + unit.size() > RecoveryPlanSpec.MAX_GROUPS
           || plans + own > RecoveryPlanSpec.MAX_STEPS) {
@@ -94,8 +105,8 @@ record SiteRun(FailoverOptions options, SiteCatalog catalog) {
     return catalog.plan(group).map(StoredPlan::name);
   }
 
-  private Optional<StoredRun> create(
-      Batch batch, List<Group> groups, Map<Group, FailoverRequest> requests) {
+  private void create(
+      Batch batch, List<Group> groups, Map<Group, FailoverRequest> requests, Started started) {
     FailoverRequest request = batch.request();
     String type = request.emergency() ? RecoveryRunSpec.EMERGENCY : RecoveryRunSpec.PLANNED;
     ObjectNode spec =
@@ -128,13 +139,20 @@ record SiteRun(FailoverOptions options, SiteCatalog catalog) {
           StoredRun.create(
               home.api(), home.zone().namespace(), name, spec, options.clusters.settings());
       terminal.println("Created run %s in deployment %s".formatted(name, home.zone().deployment()));
-      return Optional.of(run);
+      started.runs().put(run, groups);
     } catch (Failure e) {
-      // If the run exists after all, each group's lock still admits only one Failover.
-      if (groups.stream().anyMatch(group -> planName(group).isPresent())) {
+      if (groups.stream().allMatch(group -> planName(group).isEmpty())) {
+        // There is no order to keep, and each group's lock admits only one Failover.
+        return;
+      }
+      if (e.isInconclusive()) {
+        started.uncertain().addAll(groups);
+        terminal.failure(
+            "Run %s may or may not have been created: %s. Run this command again, which continues the run if it exists. To start the groups without their plans, add --ignore-plans"
+                .formatted(name, e.sentence()));
+      } else {
         terminal.warning(SiteCatalog.notFollowed(home, e.sentence()));
       }
-      return Optional.empty();
     }
   }
 }
