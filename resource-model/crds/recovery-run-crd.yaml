@@ -75,7 +75,7 @@ spec:
                 pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 maxLength: 253
               allGroups:
-                description: "Instead of a plan, recovers every group that has VMs at a site, with one stage for each priority."
+                description: "Instead of a plan, recovers every group that has VMs at a site, with one stage for each priority, or by their plans if followPlans is set."
                 type: object
                 properties:
                   from:
@@ -83,6 +83,9 @@ spec:
                     type: string
                     minLength: 1
                     maxLength: 253
+                  followPlans:
+                    description: "Recovers the site as pgctl failover --all does: each group follows its RecoveryPlan, and the others fail over at once and independently. The run records its choice in status.plan.groups. Not for tests."
+                    type: boolean
                 required:
                 - from
               type:
@@ -1283,6 +1286,34 @@ spec:
                       type: string
                       maxLength: 1024
                     maxItems: 32
+                  groups:
+                    description: "With allGroups.followPlans: the groups and plans that the run chose, in the form of spec.groups."
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        namespace:
+                          description: Namespace of the group's VMs.
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"
+                          maxLength: 63
+                        name:
+                          description: Name of the ProtectionGroup.
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                          maxLength: 120
+                        force:
+                          description: Sets force on this group's Failover. It lapses like spec.force.
+                          type: boolean
+                        plan:
+                          description: "RecoveryPlan that recovers this group, in a run of its own. If that run is refused or lacks the group, the group fails over without it. Ignored if spec.plan is set."
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                          maxLength: 253
+                      required:
+                      - namespace
+                      - name
+                    maxItems: 256
                 required:
                 - digest
                 - resolved

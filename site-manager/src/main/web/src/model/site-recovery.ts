@@ -77,8 +77,8 @@ export function stageGap({ stages }: FollowedPlan, confirmed: boolean) {
   return undefined;
 }
 
-/** A site recovery lists groups instead of naming a plan. It creates a run for each plan that they follow. */
-export const isSiteRecovery = ({ spec }: Run) => !!spec.groups && !spec.plan;
+/** A site recovery creates a run for each plan that its groups follow. */
+export const isSiteRecovery = ({ spec }: Run) => !!spec.allGroups?.followPlans || (!!spec.groups && !spec.plan);
 
 export const runsOfPlans = (site: Run, runs: Run[]) =>
   runs.filter((run) => site.status.steps?.some((step) => step.childUid === run.uid));
@@ -89,10 +89,10 @@ export const openRuns = (runs: Run[]) => runs.filter((run) => run.isOpen && run.
 /** The open runs that a recovery from a lost site can rely on. A planned run needs its source until it commits. */
 export const recoveringRuns = (runs: Run[], target: string) =>
   openRuns(runs).filter(
-    ({ spec, status }) =>
-      (status.targetCluster ?? spec.targetCluster) === target &&
-      !status.failure &&
-      (spec.type === 'emergency' || (!!status.committedAt && !(spec.groups && !spec.plan))),
+    (run) =>
+      (run.status.targetCluster ?? run.spec.targetCluster) === target &&
+      !run.status.failure &&
+      (run.spec.type === 'emergency' || (!!run.status.committedAt && !isSiteRecovery(run))),
   );
 
 /** The groups that these runs have yet to recover. */

@@ -51,7 +51,7 @@ public record RecoveryRunSpec(
         @Nullable String plan,
     @Schema(
             "Instead of a plan, recovers every group that has VMs at a site, with "
-                + "one stage for each priority.")
+                + "one stage for each priority, or by their plans if followPlans is set.")
         @Nullable AllGroups allGroups,
     @Schema(
             value =
@@ -186,7 +186,15 @@ public record RecoveryRunSpec(
               value = "Cluster to evacuate: a cluster name or alias, primary or dr.",
               minLength = 1,
               maxLength = Names.SUBDOMAIN_LENGTH)
-          String from) {}
+          String from,
+      @Schema(
+              "Recovers the site as pgctl failover --all does: each group follows its RecoveryPlan, and the others fail over at once and independently. The run records its choice in status.plan.groups. Not for tests.")
+          @Nullable Boolean followPlans) {
+
+    public AllGroups(String from) {
+      this(from, null);
+    }
+  }
 
   public record Group(
       @Schema(

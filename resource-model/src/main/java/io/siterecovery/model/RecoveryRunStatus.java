@@ -261,7 +261,21 @@ public record RecoveryRunStatus(
               value = "Problems of an invalid plan. An emergency run goes on without these parts.",
               maxLength = MAX_STEP_MESSAGE,
               maxItems = MAX_WARNINGS)
-          @Nullable List<String> unresolved) {
+          @Nullable List<String> unresolved,
+      @Schema(
+              value =
+                  "With allGroups.followPlans: the groups and plans that the run chose, in the form of spec.groups.",
+              maxItems = RecoveryPlanSpec.MAX_GROUPS)
+          @Nullable List<RecoveryRunSpec.Group> groups) {
+
+    public Plan(
+        @Nullable Long generation,
+        String digest,
+        RecoveryPlanSpec resolved,
+        @Nullable List<String> unresolved) {
+      this(generation, digest, resolved, unresolved, null);
+    }
+
     public Plan(@Nullable Long generation, String digest, RecoveryPlanSpec resolved) {
       this(generation, digest, resolved, null);
     }

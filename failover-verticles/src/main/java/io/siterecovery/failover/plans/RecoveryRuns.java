@@ -214,7 +214,8 @@ public final class RecoveryRuns implements Capability {
                 requester,
                 RequestPolicy.isRestored(resource.fact()),
                 approversVerified,
-                checks));
+                checks,
+                observer.site(run, now)));
     if (first.isEmpty()) {
       return observer
           .nextInventory(now)

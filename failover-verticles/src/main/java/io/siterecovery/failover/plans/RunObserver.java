@@ -21,6 +21,7 @@ import io.siterecovery.failover.core.plan.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.RunObservation.Owned;
 import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.failover.core.plan.RunObservation.UserDecision;
+import io.siterecovery.failover.core.plan.SiteSelection;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.FindingLists;
@@ -63,12 +64,30 @@ final class RunObserver {
   }
 
   PlanAssignment assignment(Inventory inventory) {
+    return new PlanAssignment(plans(), inventory);
+  }
+
+  SiteSelection.Observed site(Run run, Instant now) {
+    return new SiteSelection.Observed(plans(), group -> state(group, now), otherRuns(run));
+  }
+
+  /** A plan that cannot be read must not prevent a recovery. */
+  private Map<String, RecoveryPlanSpec> plans() {
     Map<String, RecoveryPlanSpec> plans = new HashMap<>();
     services
         .store(TypedKind.RECOVERY_PLAN)
         .cached()
-        .forEach(plan -> plans.put(plan.name(), plan.spec()));
-    return new PlanAssignment(plans, inventory);
+        .forEach(plan -> plan.readableSpec().ifPresent(spec -> plans.put(plan.name(), spec)));
+    return plans;
+  }
+
+  private List<Run> otherRuns(Run run) {
+    return services.store(TypedKind.RECOVERY_RUN).cached().stream()
+        .filter(other -> !other.name().equals(run.name()))
+        .filter(other -> !RequestPolicy.hasEnded(other.fact()))
+        .filter(other -> other.status().plan() != null)
+        .map(Runs::of)
+        .toList();
   }
 
   /** When the inventory becomes complete without a new fact: a site is confirmed unreachable. */
@@ -107,13 +126,6 @@ final class RunObserver {
       Map<String, HookState> jobs,
       RunEffects outcomes,
       Instant now) {
-    List<Run> others =
-        services.store(TypedKind.RECOVERY_RUN).cached().stream()
-            .filter(other -> !other.name().equals(run.name()))
-            .filter(other -> !RequestPolicy.hasEnded(other.fact()))
-            .filter(other -> other.status().plan() != null)
-            .map(Runs::of)
-            .toList();
     return new RunObservation(
         now,
         name -> services.store(TypedKind.FAILOVER).cached(name).map(TypedResource::fact),
@@ -124,7 +136,7 @@ final class RunObserver {
         outcomes.room,
         group -> state(group, now),
         source(run.source(), now),
-        others,
+        otherRuns(run),
         answers,
         this::contents);
   }

@@ -61,6 +61,7 @@ class ReleasedWorldE2E {
       finishesTheRun(own);
       assertThat(earlierRun(own)).isEqualTo("Completed 2");
       keepsItsSnapshotSchedule(own);
+      recoversTheSiteByItsPlans(own);
     }
   }
 
@@ -122,6 +123,39 @@ class ReleasedWorldE2E {
         () -> in.primary.ok("get", "ns", NAMESPACE, "-o", "jsonpath={.metadata.annotations}"),
         "released-boots",
         "database-primary");
+    assertThat(in.world.drbd().doubleUses()).isEmpty();
+  }
+
+  /** The plan and the groups of format 11 are recovered by a run with the fields of format 12. */
+  private static void recoversTheSiteByItsPlans(FailoverWorld in) {
+    PlanRuns runs = new PlanRuns(in.quorum);
+    runs.bind("operator", "alice");
+    String site = "targetCluster: primary, allGroups: {from: dr, followPlans: true}";
+
+    List.of("moving", "web-vm-1", "web-vm-2").forEach(group -> healthy(in.dr, NAMESPACE, group));
+    assertThat(new PgctlPrompt(in.world).type("failover --all --from cluster2 --dry-run").text())
+        .contains("Plan web starts production/web-vm-1, then production/web-vm-2", "1 other group");
+
+    runs.start("site", site);
+    runs.waitFor("recoveryrun/site", "{.status.phase}", "Waiting");
+
+    assertThat(runs.field("site", "{range .status.plan.groups[*]}{.name}={.plan},{end}"))
+        .isEqualTo("moving=,web-vm-1=web,web-vm-2=web,");
+    assertThat(runs.patch("site", "\"allGroups\":{\"followPlans\":false}").text())
+        .contains("only cancel, release and unattended can be changed");
+    assertThat(FailoverWorld.phase(in.primary, NAMESPACE, "web-vm-2")).isEmpty();
+    String ofPlan = runs.field("site", "{.status.steps[-1].child}");
+    assertThat(runs.field(ofPlan, "{.status.requestedBy}"))
+        .isEqualTo(runs.field("site", "{.status.requestedBy}"));
+    runs.start("again", site);
+    assertThat(runs.end("again"))
+        .startsWith("Failed Refused")
+        .contains("RecoveryRun %s is already recovering production/web-vm-2".formatted(ofPlan));
+
+    runs.decide("bob", ofPlan, "check", 1, "Approve");
+
+    assertThat(runs.end("site")).startsWith("Completed");
+    ALL_VMS.forEach(vm -> runs(in.primary, vm));
     assertThat(in.world.drbd().doubleUses()).isEmpty();
   }
 

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.plan;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryPlanStatus.SiteRecovery;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -46,6 +48,10 @@ public final class PlanAssignment {
                     .map(RunDraft::stepName)
                     .filter(existing::contains)
                     .forEach(group -> planOfGroup.putIfAbsent(group, plan.getKey())));
+  }
+
+  Optional<String> planOf(GroupId group) {
+    return Optional.ofNullable(planOfGroup.get(group.toString()));
   }
 
   /** What a preview shows of a plan. It has no stages if no group follows it. */

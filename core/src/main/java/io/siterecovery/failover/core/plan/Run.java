@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.plan;
 
+import io.siterecovery.common.SiteRecoveries;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.failover.FailoverTimeouts;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -51,19 +53,25 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
     return type().equals(RecoveryRunSpec.TEST);
   }
 
-  /** Whether it lists groups instead of naming a plan. {@link SitePolicy} decides such a run. */
+  /** Whether it has groups that follow their own plans. {@link SitePolicy} decides such a run. */
   public boolean isSiteRecovery() {
-    return spec.groups() != null && spec.plan() == null;
+    return SiteRecoveries.includes(spec);
   }
 
   boolean isUnattended() {
     return Boolean.TRUE.equals(spec.unattended());
   }
 
-  /** The entries of {@code spec.groups}; of several for one group, the first. */
+  /**
+   * The entries of {@code spec.groups}, or those that the run chose; of several for one group, the
+   * first.
+   */
   List<RecoveryRunSpec.Group> listed() {
     Set<GroupId> visited = new HashSet<>();
-    return Objects.requireNonNullElse(spec.groups(), List.<RecoveryRunSpec.Group>of()).stream()
+    return Optional.ofNullable(spec.groups())
+        .or(() -> Optional.ofNullable(status.plan()).map(RecoveryRunStatus.Plan::groups))
+        .orElse(List.of())
+        .stream()
         .filter(group -> visited.add(idOf(group)))
         .toList();
   }

@@ -65,7 +65,7 @@ final class RunEnding {
       return;
     }
     // A run that lists its groups may cover only a part of its plan.
-    String subject = run.spec().groups() == null ? "all groups were" : groupsWere(draft);
+    String subject = run.listed().isEmpty() ? "all groups were" : groupsWere(draft);
     String done =
         early
             + (run.isTest() ? "copies of all groups ran on " : subject + " recovered on ")

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.plan;
 
+import io.siterecovery.common.SiteRecoveries;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts or refuses a new run, and resolves its plan. Nothing is changed before that is stored.
@@ -38,6 +41,7 @@ public final class RunStart {
    * @param restored the run is a copy, from a backup, of one that was already accepted
    * @param approversVerified the API server rejects decisions that name another user
    * @param hooks not read for an emergency, in which a hook fails when its turn comes
+   * @param site read only for a run that chooses its own groups and plans
    */
   public record Observed(
       Instant now,
@@ -46,13 +50,15 @@ public final class RunStart {
       Optional<String> requester,
       boolean restored,
       boolean approversVerified,
-      HookChecks hooks) {}
+      HookChecks hooks,
+      SiteSelection.Observed site) {}
 
   private final Run run;
   private final Observed observed;
   private final Inventory inventory;
   private final RunDraft draft;
   private final List<String> unresolved = new ArrayList<>();
+  private @Nullable List<RecoveryRunSpec.Group> chosen;
 
   private RunStart(Run run, Observed observed) {
     this.run = run;
@@ -74,6 +80,9 @@ public final class RunStart {
     }
     ClusterId target = inventory.siteOf().apply(run.spec().targetCluster()).orElseThrow();
     ClusterId source = inventory.otherThan(target);
+    if (SiteRecoveries.followsPlans(run.spec())) {
+      return afterListing(false, () -> chooseGroups(source, target));
+    }
     if (run.isSiteRecovery()) {
       return accept(PlanResolver.independent(run.listed()).plan(), source, target);
     }
@@ -92,7 +101,18 @@ public final class RunStart {
     boolean namesAll =
         plan.filter(spec -> spec.stages().stream().allMatch(stage -> stage.selector() == null))
             .isPresent();
-    if (!inventory.complete() && !(namesAll && resolved.problems().isEmpty())) {
+    Supplier<Optional<RecoveryRunStatus>> next = () -> start(plan, resolved, source, target);
+    return namesAll && resolved.problems().isEmpty() ? next.get() : afterListing(namesAll, next);
+  }
+
+  /**
+   * Waits until the deployment's groups are listed.
+   *
+   * @param namesAll whether the run can tell without the list which groups it lacks
+   */
+  private Optional<RecoveryRunStatus> afterListing(
+      boolean namesAll, Supplier<Optional<RecoveryRunStatus>> next) {
+    if (!inventory.complete()) {
       if (observed.now().isBefore(run.meta().createdAt().plus(LIST_TIMEOUT))) {
         return Optional.empty();
       }
@@ -106,6 +126,27 @@ public final class RunStart {
             "the deployment's groups could not all be listed. To see them, run: pgctl status");
       }
     }
+    return next.get();
+  }
+
+  private Optional<RecoveryRunStatus> chooseGroups(ClusterId source, ClusterId target) {
+    SiteSelection site = SiteSelection.of(run, target, inventory, observed.site());
+    if (!site.delegated().isEmpty()) {
+      draft.warn("these groups are left to other runs: " + Lists.first(site.delegated(), "; "));
+    }
+    if (!site.unprotected().isEmpty()) {
+      unresolved.add(
+          "these groups have no active site, and cannot fail over: %s. To see why, run: pgctl status"
+              .formatted(Lists.first(site.unprotected(), ", ")));
+    }
+    chosen = site.groups();
+    return site.refusal(source)
+        .flatMap(this::refuse)
+        .or(() -> accept(PlanResolver.independent(site.groups()).plan(), source, target));
+  }
+
+  private Optional<RecoveryRunStatus> start(
+      Optional<RecoveryPlanSpec> plan, Resolution resolved, ClusterId source, ClusterId target) {
     // A plan never prevents a recovery: an emergency takes the groups that it can resolve.
     boolean goesOn = run.isEmergency() && plan.isPresent() && resolved.groupCount() > 0;
     if (goesOn) {
@@ -167,6 +208,10 @@ public final class RunStart {
               "spec.plan: this namespace has no RecoveryPlan %s. Create it, or correct the name"
                   .formatted(spec.plan()));
     }
+    if (run.isTest() && run.isSiteRecovery()) {
+      return Optional.of(
+          "spec.allGroups.followPlans: a test cannot follow all plans. Remove the field, or test one plan at a time");
+    }
     Optional<ClusterId> from = inventory.siteOf().apply(spec.allGroups().from());
     if (from.isEmpty()) {
       return Optional.of(inventory.unknownSite("spec.allGroups.from", spec.allGroups().from()));
@@ -219,7 +264,8 @@ public final class RunStart {
                 : unresolved.stream()
                     .limit(RecoveryRunStatus.MAX_WARNINGS)
                     .map(StepEdit::shortened)
-                    .toList());
+                    .toList(),
+            chosen);
     unresolved.forEach(
         problem -> draft.warn("the run goes on without a part of its plan: " + problem));
     draft.source = source.name();
@@ -236,7 +282,9 @@ public final class RunStart {
       stage.stepsAfter().forEach(step -> draft.add(step.name(), stage.name()));
     }
     plan.stepsToVerify().forEach(step -> draft.add(step.name(), null));
-    run.plans().forEach(name -> draft.add(RecoveryRunSpec.stepOfPlan(name), null));
+    run.with(draft.status())
+        .plans()
+        .forEach(name -> draft.add(RecoveryRunSpec.stepOfPlan(name), null));
     draft.enter(Phase.CHECKING, "checking the plan");
     return Optional.of(draft.status());
   }

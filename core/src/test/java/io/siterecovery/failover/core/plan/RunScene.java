@@ -15,6 +15,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryDecisionSpec;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryDecisionStatus;
+import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.ResourceJson;
 import java.time.Instant;
@@ -110,7 +111,18 @@ abstract class RunScene {
             new HookChecks(
                 objections,
                 vm -> Optional.of(new GroupId(vm.namespace(), vm.name().replace("-1", ""))),
-                wrongNamespaces)));
+                wrongNamespaces),
+            new SiteSelection.Observed(
+                Map.of(
+                    "shop",
+                    ResourceJson.read(
+                        "spec", json("{'stages':[" + stages + "]}"), RecoveryPlanSpec.class)),
+                this::state,
+                others)));
+  }
+
+  private GroupState state(GroupId group) {
+    return groups.getOrDefault(group.toString(), new GroupState(Optional.of(EAST), true, false));
   }
 
   void start(String spec) {
@@ -141,9 +153,7 @@ abstract class RunScene {
                 rejected,
                 done,
                 room,
-                group ->
-                    groups.getOrDefault(
-                        group.toString(), new GroupState(Optional.of(EAST), true, false)),
+                this::state,
                 source,
                 others,
                 List.of(answers),

@@ -12,8 +12,10 @@ import io.siterecovery.model.ReportPage;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.RunReport;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +47,34 @@ class SitePolicyTest extends RunScene {
         .isEqualTo("Completed Unverified: Succeeded Succeeded Succeeded Succeeded");
     assertThat(run.status().rtoSeconds()).isEqualTo(42);
     assertThat(failovers).hasSize(3);
+  }
+
+  @Test
+  void a_run_that_chooses_its_groups_follows_their_plan_and_keeps_its_choice() {
+    stages = DATA + APPROVAL + "}," + FRONT;
+    recover(
+        "'type':'emergency','force':true,'unattended':true,'allGroups':{'from':'east','followPlans':true}");
+    assertThat(progress()).isEqualTo("Recovering: Running Pending Running Running");
+    assertThat(spec(DB).path("force").asBoolean()).isTrue();
+
+    inventory.add(group("shop/late", Map.of("tier", "web"), 1));
+    List.of(DB, WEB, OTHER).forEach(group -> end(group, "Completed"));
+
+    assertThat(progress())
+        .isEqualTo("Completed Unverified: Succeeded Succeeded Succeeded Succeeded");
+    assertThat(run.status().message()).startsWith("shop/db, shop/web, stranger/web were recovered");
+    assertThat(run.status().warnings()).singleElement().asString().contains("dba was skipped");
+    assertThat(failovers).hasSize(3);
+  }
+
+  @Test
+  void a_site_with_an_unprotected_group_is_not_reported_as_recovered() {
+    inventory.add(
+        new Inventory.Group(GroupId.parse("shop/new"), Map.of(), 3, Set.of(), Optional.empty()));
+    recover("'type':'emergency','allGroups':{'from':'east','followPlans':true}");
+    List.of(DB, WEB, OTHER).forEach(group -> end(group, "Completed"));
+    assertThat(progress()).startsWith("Failed Partial");
+    assertThat(run.status().message()).contains("no active site, and cannot fail over: shop/new");
   }
 
   @Test

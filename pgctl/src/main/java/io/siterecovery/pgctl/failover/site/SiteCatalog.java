@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl.failover.site;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.SiteRecoveries;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Step;
@@ -120,10 +121,11 @@ final class SiteCatalog {
   /** A site recovery shows through the runs of its plans and its Failovers, unless it is halted. */
   void add(StoredRun run) {
     RecoveryRunSpec spec = run.spec();
-    boolean isSiteRecovery = spec.groups() != null && spec.plan() == null;
+
     if (!Boolean.TRUE.equals(spec.dryRun())
         && !RecoveryRunSpec.TEST.equals(spec.type())
-        && (!isSiteRecovery || Boolean.TRUE.equals(run.status().needsConfirmation()))) {
+        && (!SiteRecoveries.includes(spec)
+            || Boolean.TRUE.equals(run.status().needsConfirmation()))) {
       openRuns.add(run);
     }
   }

@@ -1,6 +1,7 @@
 package io.siterecovery.pgctl.failover.site;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.SiteRecoveries;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.RecoveryRunStatus;
@@ -107,10 +108,10 @@ final class SiteRunWatch {
         showGroup(preview, step);
       }
     }
-    if (now.spec().groups() == null || now.spec().plan() != null) {
-      showPlan(now);
-    } else {
+    if (SiteRecoveries.includes(now.spec())) {
       showSiteRecovery(now);
+    } else {
+      showPlan(now);
     }
     return now.hasEnded() || isWaiting(now);
   }
