@@ -88,6 +88,8 @@ final class GroupStatuses {
   private final RecentDecisions decisions;
   private final ReconcileQueue<GroupId> reports;
   private final ReconcileQueue<GroupAt> writes;
+  private final ReconcileQueue<GroupId> timers;
+  private final Map<GroupId, Instant> rechecks = new HashMap<>();
 
   private final Map<GroupId, DueStatus> dueStatuses = new HashMap<>();
   private Optional<Instant> startedAt = Optional.empty();
@@ -109,6 +111,7 @@ final class GroupStatuses {
     this.effects = effects;
     this.decisions = decisions;
     this.reports = runtime.backgroundQueue(this::reconcile);
+    this.timers = runtime.backgroundQueue(this::recheck);
     this.writes = runtime.queue(_ -> Urgency.TELLS, this::write);
   }
 
@@ -206,6 +209,15 @@ final class GroupStatuses {
         .flatMap(decision.report()::ofQuorumCluster)
         .map(status -> new WriteStatus(Optional.empty(), quorumVersion(quorumCopy), status))
         .ifPresent(status -> scheduleWrite(group, status));
+    rechecks.remove(group);
+    decision
+        .report()
+        .recheckAt()
+        .ifPresent(
+            at -> {
+              rechecks.put(group, at);
+              timers.enqueue(group);
+            });
     if (decision.report().awaitsHeartbeats()) {
       return postpone(group, new DueStatus(now, now), now.plus(HEARTBEAT_DELAY));
     }
@@ -216,6 +228,16 @@ final class GroupStatuses {
     }
     dueStatuses.remove(group);
     return Optional.empty();
+  }
+
+  private Optional<Instant> recheck(GroupId group) {
+    Instant at = rechecks.get(group);
+    if (at != null && !runtime.now().isBefore(at)) {
+      rechecks.remove(group);
+      enqueueWithAll(group);
+      return Optional.empty();
+    }
+    return Optional.ofNullable(at);
   }
 
   private Optional<Instant> postpone(GroupId group, DueStatus latest, Instant until) {

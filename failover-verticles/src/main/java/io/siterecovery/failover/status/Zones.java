@@ -66,6 +66,9 @@ public final class Zones implements Capability {
   private static final Logger LOG = LoggerFactory.getLogger(Zones.class);
   private static final Duration MIN_DELAY = Duration.ofMinutes(1);
 
+  /** How long a new instance leaves the stored status alone while it lists the sites. */
+  private static final Duration INITIAL_LIST_TIMEOUT = Duration.ofSeconds(10);
+
   /** Interval of the checks while a group is due, and has not failed over. */
   private static final Duration RECHECK = Duration.ofSeconds(5);
 
@@ -94,6 +97,7 @@ public final class Zones implements Capability {
   private final Map<ClusterId, Instant> unknownSince = new HashMap<>();
   private final Map<String, Instant> credentialExpiry = new HashMap<>();
   private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
+  private final Instant startedAt;
   private boolean dirty;
   private boolean awaitsView;
   private Instant reportDue = Instant.MIN;
@@ -104,6 +108,7 @@ public final class Zones implements Capability {
 
   public Zones(DeploymentServices services) {
     this.runtime = services.runtime();
+    this.startedAt = runtime.now();
     this.tenant = services.tenant();
     this.view = services.view();
     this.views = services.views();
@@ -190,7 +195,7 @@ public final class Zones implements Capability {
     Instant now = runtime.now();
     view.kafkaOutage(kafka.outage().map(o -> new Outage.Kafka(o.reason(), o.ended())));
     awaitsView = view.lag().isBehind(now);
-    if (view.lag().isBrieflyBehind(now)) {
+    if (view.lag().isBrieflyBehind(now) || isTakingOver(now)) {
       return Optional.of(Freshness.PROOF.until(now));
     }
     Map<ClusterId, Optional<Diagnosis>> diagnoses = new LinkedHashMap<>(views.diagnoses(now));
@@ -223,6 +228,13 @@ public final class Zones implements Capability {
         .flatMap(Optional::stream)
         .min(Instant::compareTo)
         .or(() -> Optional.of(Freshness.PROOF.until(now)));
+  }
+
+  /** Every upgrade of the control plane would otherwise report that the groups are not known. */
+  private boolean isTakingOver(Instant now) {
+    return now.isBefore(startedAt.plus(INITIAL_LIST_TIMEOUT))
+        && views.isBeingListed()
+        && zones.cached().stream().anyMatch(zone -> zone.status().reportedAt() != null);
   }
 
   /** Keeps the previous site status until the new one is confirmed. Returns when it will be. */

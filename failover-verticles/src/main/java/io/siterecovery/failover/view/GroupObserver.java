@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.PendingMembers;
+import io.siterecovery.failover.core.group.model.RoutineWork;
 import io.siterecovery.failover.core.group.model.UnjoinedVms;
 import io.siterecovery.failover.core.network.NetworkMap;
 import io.siterecovery.failover.core.network.NetworkObservation;
@@ -116,11 +117,12 @@ final class GroupObserver {
     }
     GroupObservation observed =
         buildObservation(
-            group,
-            register.members(group, register.definition(group)),
-            /* isCandidate= */ false,
-            instanceId,
-            now);
+                group,
+                register.members(group, register.definition(group)),
+                /* isCandidate= */ false,
+                instanceId,
+                now)
+            .after(last == null ? RoutineWork.NONE : last.observed().routine());
     observations.put(group, new CachedObservation(view.version(), view.factsVersion(), observed));
     return observed;
   }
@@ -200,7 +202,8 @@ final class GroupObserver {
         network(group),
         view.network().selection(group),
         Optional.ofNullable(stages.all().get(group)),
-        view.snapshots(group));
+        view.snapshots(group),
+        RoutineWork.NONE);
   }
 
   private Optional<UnjoinedVms> unjoined(

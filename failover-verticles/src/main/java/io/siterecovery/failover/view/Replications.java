@@ -80,7 +80,38 @@ final class Replications {
     return replication
         .withOutOfService(nodes(sites, replication, Replications::isOutOfService))
         .withReady(nodes(sites, replication, NodeFact::ready))
+        .withWitnesses(witnesses(sites, replication))
         .withOmitted(from.map(active -> omitted(active, sites, ownership)).orElse(List.of()));
+  }
+
+  /** Reading every disk of the deployment is costly, so it is done only for a node in doubt. */
+  private List<NodeReport> witnesses(List<Site> sites, Replication replication) {
+    List<String> inDoubt =
+        replication
+            .hosts()
+            .filter(
+                host ->
+                    sites.stream()
+                        .anyMatch(site -> site.known() && site.cluster().equals(host.cluster())))
+            .filter(
+                host ->
+                    replication.reports().stream()
+                        .anyMatch(report -> hasOutlived(report, host.heartbeat())))
+            .map(Host::node)
+            .toList();
+    return inDoubt.isEmpty()
+        ? List.of()
+        : sites.stream()
+            .flatMap(site -> view.drbdOf(site.cluster().name()).stream())
+            .filter(
+                routed ->
+                    routed.state().peers().stream()
+                        .anyMatch(
+                            peer ->
+                                inDoubt.contains(peer.name())
+                                    && peer.connection().is(ConnectionState.CONNECTED)))
+            .map(this::report)
+            .toList();
   }
 
   /**
@@ -98,7 +129,8 @@ final class Replications {
             report ->
                 kept.contains(report)
                     || kept.stream()
-                        .noneMatch(other -> other.hasDisk() && hasOutlived(other, report))
+                        .noneMatch(
+                            other -> other.hasDisk() && hasOutlived(other, report.heartbeat()))
                     || kept.stream()
                         .flatMap(other -> other.state().peers().stream())
                         .anyMatch(peer -> peer.name().equals(report.node())));
@@ -118,9 +150,9 @@ final class Replications {
     return !node.ready() && node.taintKeys().contains(OutOfService.TAINT);
   }
 
-  private static boolean hasOutlived(NodeReport survivor, NodeReport other) {
+  private static boolean hasOutlived(NodeReport survivor, Heartbeat other) {
     return survivor.heartbeat() instanceof Heartbeat.Received later
-        && !(other.heartbeat() instanceof Heartbeat.Received last
+        && !(other instanceof Heartbeat.Received last
             && Freshness.REPORT.isAlive(last.appendedAt(), later.appendedAt()));
   }
 

@@ -22,13 +22,15 @@ import java.util.TreeMap;
  *     finished, as text
  * @param primaries demotions of leftover Primaries that no node agent runs
  * @param hostsConfirmedLost the nodes have been unreachable for too long to wait for them
+ * @param alive those of the nodes that are Ready, or that another disk is connected to
  */
 public record StopObstacles(
     Map<String, Set<String>> hosts,
     List<String> attachments,
     List<String> locked,
     List<DrbdCommand> primaries,
-    boolean hostsConfirmedLost) {
+    boolean hostsConfirmedLost,
+    Set<String> alive) {
 
   public static final StopObstacles NOTHING =
       new StopObstacles(Map.of(), List.of(), List.of(), List.of(), false);
@@ -38,13 +40,23 @@ public record StopObstacles(
     attachments = List.copyOf(attachments);
     locked = List.copyOf(locked);
     primaries = List.copyOf(primaries);
+    alive = Set.copyOf(alive);
+  }
+
+  public StopObstacles(
+      Map<String, Set<String>> hosts,
+      List<String> attachments,
+      List<String> locked,
+      List<DrbdCommand> primaries,
+      boolean hostsConfirmedLost) {
+    this(hosts, attachments, locked, primaries, hostsConfirmedLost, Set.of());
   }
 
   /** The same without these nodes, which are confirmed to be off. */
   StopObstacles without(Set<String> off) {
     Map<String, Set<String>> others = new TreeMap<>(hosts);
     others.keySet().removeAll(off);
-    return new StopObstacles(others, attachments, locked, primaries, hostsConfirmedLost);
+    return new StopObstacles(others, attachments, locked, primaries, hostsConfirmedLost, alive);
   }
 
   /** These operations finish automatically, so the failover waits for them. */
@@ -58,7 +70,13 @@ public record StopObstacles(
   Optional<Refusal> onLostHosts(GroupId group, ClusterId source, ClusterId target) {
     return hosts.isEmpty()
         ? Optional.empty()
-        : refusal(new ReadinessCause.NodesLost(group, source, target, hosts));
+        : refusal(
+            new ReadinessCause.NodesLost(
+                group,
+                source,
+                target,
+                hosts,
+                hosts.keySet().stream().filter(alive::contains).toList()));
   }
 
   Optional<Refusal> leftoverPrimaries(GroupId group) {

@@ -227,6 +227,18 @@ final class ReadinessMessages {
     String nodes =
         (c.vmsByNode().size() == 1 ? "node %s is" : "nodes %s are")
             .formatted(String.join(", ", c.vmsByNode().keySet()));
+    if (!c.alive().isEmpty()) {
+      return Message.of(
+              Reason.HOST_LOST,
+              "%s cannot be confirmed as stopped on %s, because the node agent is not reporting on %s",
+              String.join(", ", vms),
+              c.source(),
+              String.join(", ", c.vmsByNode().keySet()))
+          .next(
+              "check the node agent and the storage network of %s. Kubernetes or DRBD still shows it as running, so do not force a failover",
+              String.join(", ", c.alive()))
+          .details(details);
+    }
     return Message.of(
             Reason.HOST_LOST,
             "%s cannot be stopped on %s because %s unreachable",

@@ -82,9 +82,14 @@ public sealed interface ReadinessCause extends Cause {
 
   /**
    * @param vmsByNode unreachable nodes of the source, each with the VMs that ran on it
+   * @param alive those that show a sign of life
    */
   record NodesLost(
-      GroupId group, ClusterId source, ClusterId target, Map<String, Set<String>> vmsByNode)
+      GroupId group,
+      ClusterId source,
+      ClusterId target,
+      Map<String, Set<String>> vmsByNode,
+      List<String> alive)
       implements ReadinessCause {}
 
   record LeftoverPrimary(GroupId group, ManualAction demotion) implements ReadinessCause {}

@@ -20,6 +20,9 @@ public enum Freshness {
   /** For messages: a status that flapped with each late heartbeat would tell users nothing. */
   REPORT(Duration.ofSeconds(10));
 
+  /** How long an agent may take to restart, including the pull of a new image. */
+  public static final Duration RESTART_LIMIT = Duration.ofSeconds(90);
+
   private final Duration maxAge;
 
   Freshness(Duration maxAge) {

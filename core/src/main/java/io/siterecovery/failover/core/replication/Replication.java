@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.replication;
 import static io.siterecovery.events.drbd.DiskState.DISKLESS;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 
+import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.collections.Indexed;
@@ -32,6 +33,8 @@ import java.util.stream.Stream;
  *     node.kubernetes.io/out-of-service}, according to an API server that is reachable now
  * @param ready those that are Ready, according to such an API server
  * @param omitted disks that may hold data, and that their VM would start without after a failover
+ * @param witnesses reports on other disks of the deployment that show a connection to one of these
+ *     nodes whose own agent is silent
  */
 public record Replication(
     List<GroupVolume> volumes,
@@ -40,7 +43,8 @@ public record Replication(
     List<Host> unreportedPeers,
     Set<String> outOfService,
     Set<String> ready,
-    List<GroupVolume> omitted) {
+    List<GroupVolume> omitted,
+    List<NodeReport> witnesses) {
 
   public Replication {
     volumes = byResource(volumes);
@@ -50,6 +54,7 @@ public record Replication(
     outOfService = Set.copyOf(outOfService);
     ready = Set.copyOf(ready);
     omitted = List.copyOf(omitted);
+    witnesses = List.copyOf(witnesses);
   }
 
   public Replication(
@@ -57,7 +62,7 @@ public record Replication(
       List<NodeReport> reports,
       Set<String> removed,
       List<Host> unreportedPeers) {
-    this(volumes, reports, removed, unreportedPeers, Set.of(), Set.of(), List.of());
+    this(volumes, reports, removed, unreportedPeers, Set.of(), Set.of(), List.of(), List.of());
   }
 
   public Replication(List<GroupVolume> volumes, List<NodeReport> reports, Set<String> removed) {
@@ -169,6 +174,12 @@ public record Replication(
       return state.volumes().stream().anyMatch(v -> !v.disk().is(DISKLESS));
     }
 
+    public boolean isConnectedTo(String peer) {
+      return state.peers().stream()
+          .anyMatch(
+              one -> one.name().equals(peer) && one.connection().is(ConnectionState.CONNECTED));
+    }
+
     public boolean isInUse() {
       return state.role().is(PRIMARY)
           || state.volumes().stream().anyMatch(v -> Boolean.TRUE.equals(v.open()));
@@ -237,7 +248,8 @@ public record Replication(
             unreportedPeers,
             outOfService,
             ready,
-            omitted.stream().filter(v -> !vms.contains(v.vm())).toList());
+            omitted.stream().filter(v -> !vms.contains(v.vm())).toList(),
+            witnesses);
   }
 
   /** The nodes of both sites that have these disks, or that DRBD lists as peers. */
@@ -249,16 +261,30 @@ public record Replication(
   }
 
   public Replication withOutOfService(Set<String> nodes) {
-    return new Replication(volumes, reports, removed, unreportedPeers, nodes, ready, omitted);
+    return new Replication(
+        volumes, reports, removed, unreportedPeers, nodes, ready, omitted, witnesses);
   }
 
   public Replication withOmitted(List<GroupVolume> disks) {
-    return new Replication(volumes, reports, removed, unreportedPeers, outOfService, ready, disks);
+    return new Replication(
+        volumes, reports, removed, unreportedPeers, outOfService, ready, disks, witnesses);
   }
 
   public Replication withReady(Set<String> nodes) {
     return new Replication(
-        volumes, reports, removed, unreportedPeers, outOfService, nodes, omitted);
+        volumes, reports, removed, unreportedPeers, outOfService, nodes, omitted, witnesses);
+  }
+
+  public Replication withWitnesses(List<NodeReport> others) {
+    return new Replication(
+        volumes, reports, removed, unreportedPeers, outOfService, ready, omitted, others);
+  }
+
+  /** Whether any disk of the deployment is connected to the node, which shows that it runs. */
+  public boolean isConnectedTo(String node, Instant now) {
+    return Stream.concat(reports.stream(), witnesses.stream())
+        .anyMatch(
+            report -> report.isCurrentAt(now, Freshness.REPORT) && report.isConnectedTo(node));
   }
 
   /** Names the disks in a resource by their PVCs and VMs, which users know. */
@@ -295,7 +321,8 @@ public record Replication(
         unreportedPeers,
         outOfService,
         ready,
-        omitted.stream().filter(v -> vms.contains(v.vm())).toList());
+        omitted.stream().filter(v -> vms.contains(v.vm())).toList(),
+        witnesses);
   }
 
   /** All resources of the VMs that use this one. */

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.repair.RefusedLinks;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import java.time.Duration;
@@ -71,6 +72,11 @@ public final class AutomaticResponse {
     Instant due = lost.since().plus(observed.delay());
     if (!lost.confirmed() || due.isAfter(observed.now())) {
       return new Result.Requeue(due.isAfter(observed.now()) ? due : observed.now().plusSeconds(1));
+    }
+    // Quorum shows that nobody else writes, but not that the data is recent. Only a user may choose
+    // the stale side of a split brain.
+    if (new RefusedLinks(observed.replication(), observed.now()).isolate(observed.other())) {
+      return new Result.Nothing();
     }
     boolean late = settledAt(lost.since(), observed.delay()).isBefore(observed.now());
     if (!isVerified(observed, activeSite, observed.replication())

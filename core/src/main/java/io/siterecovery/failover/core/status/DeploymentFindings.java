@@ -151,7 +151,7 @@ public final class DeploymentFindings {
                               .filter(status -> status.verdict().equals("LinkDown"))
                               .isPresent());
       case FAILBACK_PENDING -> !state.runs().isEmpty() || !state.areSitesHealthy();
-      default -> type.symptom && !state.areSitesHealthy();
+      default -> type.symptom && !state.areSitesHealthy() && !state.areAgentsRestarting();
     };
   }
 
@@ -159,7 +159,7 @@ public final class DeploymentFindings {
   private Optional<Finding> recoveryPoint(ReportedGroup group) {
     Integer objective = group.rpoSeconds();
     DataAtRisk risk = group.status().dataAtRisk();
-    if (objective == null || risk == null || group.isInSync()) {
+    if (objective == null || risk == null || group.isInSync() || group.isSound()) {
       return Optional.empty();
     }
     return Optional.ofNullable(risk.since())

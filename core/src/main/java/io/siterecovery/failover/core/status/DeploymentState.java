@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.status;
 import static io.siterecovery.failover.core.status.FindingLists.items;
 
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.model.Availability;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.Finding;
@@ -115,6 +116,19 @@ public record DeploymentState(
             .toList();
     return !interrupted.isEmpty()
         && interrupted.stream().allMatch(ReportedGroup::explainsDisconnection);
+  }
+
+  /** A site with one node has no agent at all while that one restarts. */
+  boolean areAgentsRestarting() {
+    return !groups.isEmpty()
+        && groups.stream().allMatch(ReportedGroup::isSound)
+        && items(zone.sites())
+            .allMatch(
+                site ->
+                    site.verdict().equals("Healthy")
+                        || (site.verdict().equals("AgentsDown")
+                            && site.since() != null
+                            && now.isBefore(site.since().plus(Freshness.RESTART_LIMIT))));
   }
 
   boolean areSitesHealthy() {

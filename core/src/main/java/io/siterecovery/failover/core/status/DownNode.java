@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param replaceable whether LINSTOR manages the group's replicas
  * @param vms the group's VMs that are down with it
  * @param restartObstacle why they cannot restart at the same site
+ * @param splitBrain whether the other site may be the stale side of a split brain
  */
 public record DownNode(
     String name,
@@ -18,4 +19,5 @@ public record DownNode(
     boolean hasReplica,
     boolean replaceable,
     List<String> vms,
-    Optional<String> restartObstacle) {}
+    Optional<String> restartObstacle,
+    boolean splitBrain) {}

@@ -45,6 +45,8 @@ public final class GroupFindings {
    * @param rebuilding the progress of each disk that a replaced site lacks
    * @param outOfService nodes that are ready, and still have the taint
    * @param unprotectedDisks a sentence about each disk that a failover would leave behind
+   * @param storageFails whether a fault of its storage keeps a VM from writing
+   * @param excused the reasons of the warnings that routine work explains
    */
   public record Context(
       List<String> sites,
@@ -57,6 +59,8 @@ public final class GroupFindings {
       List<Replication.Host> outOfService,
       List<String> unprotectedDisks,
       List<DoubleWriter> doubleWriters,
+      boolean storageFails,
+      Set<String> excused,
       Instant now) {}
 
   private final ReportedGroup group;
@@ -74,6 +78,15 @@ public final class GroupFindings {
       ReportedGroup group, Context context, @Nullable List<Finding> stored) {
     GroupFindings findings = new GroupFindings(group, context);
     findings.evaluate();
+    // Routine work must not make a group look repaired, so it excuses only what is new in a sound
+    // one.
+    if (stored != null && FindingLists.blocker(stored).isEmpty()) {
+      findings.found.removeIf(
+          one ->
+              one.severity().equals(Finding.WARNING)
+                  && context.excused().contains(one.reason())
+                  && stored.stream().noneMatch(old -> old.key().equals(one.key())));
+    }
     return FindingLists.ordered(findings.found, stored, context.now());
   }
 
@@ -193,7 +206,8 @@ public final class GroupFindings {
   private void availability(String active, String standby) {
     // Only then does the standby site have all writes, and no failover can lose any.
     boolean canFailOver =
-        context.unreachable().isEmpty()
+        context.storageFails()
+            && context.unreachable().isEmpty()
             && group.isInSync()
             && ConditionType.READY_FOR_EMERGENCY.problemIn(conditions).isEmpty();
     Optional<DownNode> cause =
@@ -254,14 +268,16 @@ public final class GroupFindings {
                   "Split brain: both sites have written different data",
                   ConditionType.SPLIT_BRAIN_SUSPECTED)
               .withAction(
-                  context.unreachable().isEmpty() ? Action.to(Action.REPAIR, active) : null));
+                  context.unreachable().isEmpty() && !group.wasStandAlone()
+                      ? Action.to(Action.REPAIR, active)
+                      : null));
       return;
     }
     ifProblem(
         ConditionType.SPLIT_BRAIN_SUSPECTED,
         FindingType.SPLIT_BRAIN_SUSPECTED,
         "Split brain: VMs have run at both sites");
-    if (repair.equals("StandAlone")) {
+    if (repair.equals("StandAlone") || (group.wasStandAlone() && context.unreachable().isEmpty())) {
       found.add(
           raise(
               FindingType.STAND_ALONE,

@@ -9,6 +9,7 @@ import io.siterecovery.model.FindingActionBuilder;
 import io.siterecovery.model.FindingBuilder;
 import io.siterecovery.model.UserText;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeFindings {
 
   private static final String SUSPECTED =
-      "Its node agent and its replicas have stopped answering, but Kubernetes still shows it as ready";
+      "Its node agent and its replicas have stopped answering, but Kubernetes still shows it as ready. It may be running, so do not recover its VMs yet. Check the node and its drbd-agent pod";
 
   /**
    * @param other the group's other site, if VMs can fail over to it
@@ -52,8 +53,17 @@ final class NodeFindings {
   }
 
   private static Finding withVms(ReportedGroup group, DownNode node, Optional<String> other) {
-    List<String> details = new ArrayList<>(node.confirmed() ? List.of() : List.of(SUSPECTED));
-    details.add(
+    if (!node.confirmed()) {
+      return hostLost(group, node, SUSPECTED);
+    }
+    if (node.splitBrain() && node.restartObstacle().isPresent()) {
+      return hostLost(
+          group,
+          node,
+          "Power the node on. The replicas of %s were StandAlone, as after a split brain, so a failover or the out-of-service taint would start its VMs on stale data. If the node will never return, see: %s"
+              .formatted(group.id(), Commands.explain("WasStandAlone")));
+    }
+    String advice =
         node.restartObstacle()
             .map(
                 why ->
@@ -63,13 +73,18 @@ final class NodeFindings {
                                 "%s has to fail over to %s, because %s"
                                     .formatted(group.id(), site, why))
                         .orElse("%s cannot restart, because %s".formatted(group.id(), why)))
-            .orElse("VMs can restart on other nodes of " + node.site()));
-    List<Subject> vms =
-        node.vms().stream().map(vm -> Subject.vm(group.id().namespace(), vm)).toList();
+            .orElse("VMs can restart on other nodes of " + node.site());
     Optional<String> target = node.restartObstacle().isEmpty() ? Optional.of(node.site()) : other;
-    return headlined(FindingType.HOST_LOST, Subject.node(node.name()), vms, vms.size(), details)
+    return hostLost(group, node, advice)
         .withAction(
             target.map(site -> action(Action.RECOVER_NODE, node.site(), site)).orElse(null));
+  }
+
+  private static Finding hostLost(ReportedGroup group, DownNode node, String advice) {
+    List<Subject> vms =
+        node.vms().stream().map(vm -> Subject.vm(group.id().namespace(), vm)).toList();
+    return headlined(
+        FindingType.HOST_LOST, Subject.node(node.name()), vms, vms.size(), List.of(advice));
   }
 
   static Finding stillOutOfService(Replication.Host host) {
@@ -111,18 +126,22 @@ final class NodeFindings {
         ofNode.stream().filter(one -> one.reason().equals(worst.reason())).toList();
     List<Action> actions =
         same.stream().flatMap(one -> Stream.ofNullable(one.action())).distinct().toList();
+    // The taint restarts every VM of the node, so one group that it would harm vetoes it.
+    boolean isVetoed =
+        type == FindingType.HOST_LOST && same.stream().anyMatch(one -> one.action() == null);
     return headlined(
             type,
             Objects.requireNonNull(worst.about()),
             same.stream().flatMap(one -> one.subjects().stream()).toList(),
             same.stream().mapToInt(Finding::count).sum(),
             same.stream()
+                .sorted(Comparator.comparing(one -> one.action() != null))
                 .flatMap(one -> one.details().stream())
                 .distinct()
                 .limit(UserText.MAX_NAMED)
                 .toList())
         .withAction(
-            actions.isEmpty()
+            actions.isEmpty() || isVetoed
                 ? null
                 : actions.size() == 1
                     ? actions.getFirst()

@@ -89,6 +89,19 @@ public record ReportedGroup(
     return reason(ConditionType.SPLIT_BRAIN_SUSPECTED).equals("Diverged");
   }
 
+  /** Whether it may have a split brain, which cannot be examined because an agent is silent. */
+  boolean wasStandAlone() {
+    return reason(ConditionType.REPROTECTING).equals("WasStandAlone");
+  }
+
+  /** Whether routine work explains anything that its conditions show. */
+  boolean isSound() {
+    return status.findings() != null
+        && FindingLists.blocker(status.findings()).isEmpty()
+        && !has(FindingType.IN_OPERATION)
+        && !has(FindingType.NOT_ANSWERING);
+  }
+
   private String reason(ConditionType type) {
     return type.reasonIn(status.conditions());
   }

@@ -102,7 +102,7 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
       return Optional.of(FindingType.CHECKING.raise(subject, "Checking " + name));
     }
     SiteHealth health = SiteHealth.parse(site.verdict());
-    if (health == SiteHealth.HEALTHY) {
+    if (health == SiteHealth.HEALTHY || state.areAgentsRestarting()) {
       return Optional.empty();
     }
     List<String> checks = List.of(items(site.witnesses()).collect(Collectors.joining("; ")));
@@ -204,8 +204,20 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
                 .formatted(
                     site, count(vms.size(), "VM"), count(stranded.size(), "group"), ids(stranded)))
         .withSubjects(vms)
-        .withDetails(Stream.concat(checks.stream(), plans(stranded)).toList())
+        .withDetails(
+            Stream.of(checks.stream(), splitBrains(stranded), plans(stranded))
+                .flatMap(lines -> lines)
+                .toList())
         .withAction(recovery(site, stranded));
+  }
+
+  private static Stream<String> splitBrains(List<ReportedGroup> stranded) {
+    List<ReportedGroup> split = stranded.stream().filter(ReportedGroup::wasStandAlone).toList();
+    return split.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            "The replicas of %s were StandAlone, as after a split brain, so a failover would start on stale data. Before you recover them, see: pgctl explain WasStandAlone"
+                .formatted(ids(split)));
   }
 
   private static Stream<String> plans(List<ReportedGroup> stranded) {
@@ -236,7 +248,7 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
             .collect(Collectors.toSet());
     List<ReportedGroup> recoverable =
         stranded.stream()
-            .filter(group -> !inRuns.contains(group.id().toString()))
+            .filter(group -> !inRuns.contains(group.id().toString()) && !group.wasStandAlone())
             .filter(group -> group.strandedAt(lost).stream().anyMatch(group::canStart))
             .toList();
     String survivor = state.otherThan(lost);

@@ -4,18 +4,25 @@ import static io.siterecovery.failover.core.Fixtures.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.events.drbd.ConnectionState;
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.fit.Nodes;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.model.Availability;
+import io.siterecovery.model.Condition;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionGroupStatusBuilder;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +35,7 @@ class DownNodesTest extends GroupScene {
   private static final Instant DEATH = NOW.minusSeconds(11);
 
   private final Layout layout = new Layout("a1 b1");
+  private UnaryOperator<Replication> adjust = UnaryOperator.identity();
 
   DownNodesTest() {
     settled();
@@ -60,6 +68,94 @@ class DownNodesTest extends GroupScene {
         .extracting(Finding::message)
         .containsExactly("a1 has stopped answering, with 1 VM: production/vm");
     assertThat(availability()).isEqualTo(Availability.UNKNOWN);
+    assertThat(problems().getFirst().action()).as("the node is Ready").isNull();
+  }
+
+  @Test
+  void a_restarting_agent_does_not_turn_a_split_brain_into_a_dead_node() {
+    source.nodes = nodes(Map.of("a1", true));
+    splitBrainWithSilentSource();
+    assertThat(problems())
+        .extracting(Finding::reason)
+        .contains("StandAlone")
+        .doesNotContain("HostLost");
+    assertThat(problems()).extracting(Finding::action).containsOnlyNulls();
+    WriteStatus written = statuses().getFirst();
+    assertThat(condition(written, "Reprotecting").status()).isEqualTo("Unknown");
+    assertThat(condition(written, "SplitBrainSuspected").status()).isEqualTo("Unknown");
+    assertThat(condition(written, "ReadyForFailover").message())
+        .contains("do not force a failover")
+        .doesNotContain("--force");
+  }
+
+  @Test
+  void a_known_split_brain_stays_critical_while_an_agent_restarts() {
+    source.nodes = nodes(Map.of("a1", true));
+    source.status =
+        ProtectionGroupStatusBuilder.builder(NO_STATUS)
+            .conditions(
+                List.of(
+                    new Condition(
+                        "SplitBrainSuspected", "True", "Diverged", "vm on cluster2", DEATH, 1L)))
+            .build();
+    splitBrainWithSilentSource();
+    assertThat(problems().getFirst())
+        .extracting(Finding::severity, Finding::reason, Finding::action)
+        .containsExactly("Critical", "SplitBrainSuspected", null);
+  }
+
+  @Test
+  void a_dead_node_is_not_recovered_onto_the_stale_side_of_a_split_brain() {
+    splitBrainWithSilentSource();
+    Finding finding = problems().getFirst();
+    assertThat(finding.reason()).isEqualTo("HostLost");
+    assertThat(finding.action()).isNull();
+    assertThat(finding.details())
+        .singleElement()
+        .asString()
+        .contains("Power the node on", "stale data");
+  }
+
+  @Test
+  void a_link_that_was_down_before_says_nothing_about_a_node() {
+    source.nodes = nodes(Map.of("a1", true));
+    layout.cut().powerOff(DEATH);
+    assertThat(problems()).extracting(Finding::reason).isNotEmpty().doesNotContain("HostLost");
+  }
+
+  @Test
+  void a_disk_of_another_group_that_is_connected_vouches_for_a_node() {
+    List<Replication.NodeReport> connected = List.of(layout.replication().reports().getLast());
+    layout.powerOff(DEATH);
+    adjust = all -> all.withWitnesses(connected);
+    assertThat(problems()).extracting(Finding::reason).isNotEmpty().doesNotContain("HostLost");
+    assertThat(decision().report().recheckAt()).contains(NOW.plusSeconds(5));
+  }
+
+  private void splitBrainWithSilentSource() {
+    layout.cut().powerOff(DEATH);
+    adjust =
+        all ->
+            Fixtures.replication(
+                    all.reports().stream()
+                        .map(
+                            report ->
+                                Fixtures.with(
+                                    report,
+                                    state ->
+                                        Fixtures.peer(
+                                            state,
+                                            peer ->
+                                                Fixtures.peer(
+                                                    peer,
+                                                    ConnectionState.STAND_ALONE,
+                                                    Role.UNKNOWN,
+                                                    0L))))
+                        .toArray(Replication.NodeReport[]::new))
+                .withReady(
+                    source.nodes.byName().get("a1") instanceof NodeFact node && node.ready()
+                        ? Set.of("a1")
+                        : Set.of());
   }
 
   @Test
@@ -128,8 +224,7 @@ class DownNodesTest extends GroupScene {
   @ParameterizedTest
   @CsvSource({
     "PausedIOError, CANNOT_WRITE, virtctl unpause vmi vm -n production",
-    "PausedByMigrationMonitor, CANNOT_WRITE, KubeVirt has paused it",
-    "Frozen, CANNOT_WRITE, file systems are frozen",
+    "Paused, CANNOT_WRITE, KubeVirt has paused it",
     "PausedByUser, STOPPED, a user has paused it"
   })
   void a_paused_guest_does_not_count_as_running(
@@ -160,7 +255,7 @@ class DownNodesTest extends GroupScene {
   }
 
   private ProtectionGroupStatus status() {
-    replication = layout.replication();
+    replication = adjust.apply(layout.replication());
     return statuses().getFirst().status();
   }
 

@@ -39,6 +39,7 @@ class AutomaticResponseTest {
   private Instant since = NOW.minusSeconds(60);
   private String quorum = "majority";
   private boolean unproven;
+  private ConnectionState lastLink = ConnectionState.CONNECTED;
 
   @Test
   void requests_one_failover_per_ownership_epoch() {
@@ -85,6 +86,12 @@ class AutomaticResponseTest {
   }
 
   @Test
+  void never_goes_to_the_stale_side_of_a_split_brain() {
+    lastLink = ConnectionState.STAND_ALONE;
+    assertThat(evaluate()).isEqualTo(new Result.Nothing());
+  }
+
+  @Test
   void never_goes_by_less_than_a_quorum() {
     quorum = "off";
     assertThat(evaluate()).isInstanceOf(Result.Requeue.class);
@@ -124,7 +131,12 @@ class AutomaticResponseTest {
   }
 
   private Replication quorate() {
-    NodeReport source = with(Fixtures.sourceReport(), s -> Fixtures.quorum(s, quorum));
+    NodeReport source =
+        with(
+            Fixtures.sourceReport(),
+            s ->
+                Fixtures.quorum(
+                    Fixtures.peer(s, p -> Fixtures.peer(p, lastLink, Role.SECONDARY, 0L)), quorum));
     return replication(
         Fixtures.silent(source), with(targetReport(), s -> Fixtures.quorum(cutOff(s), quorum)));
   }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class DeploymentFindingsTest {
   private final Map<String, List<DownNode>> downNodes = new HashMap<>();
   private final Map<String, Instant> expiry = new HashMap<>();
   private Instant now = START;
+  private @Nullable Instant sitesSince;
   private String agents = "node agents reporting";
 
   @Test
@@ -239,15 +241,25 @@ class DeploymentFindingsTest {
     group("idle").put("replicationHealth", "Degraded").put("syncState", "OutOfSync");
     downNodes.put(
         "web",
-        List.of(new DownNode("east-2", "east", true, true, true, List.of("vm"), Optional.empty())));
+        List.of(
+            new DownNode(
+                "east-2", "east", true, true, true, List.of("vm"), Optional.empty(), false)));
     downNodes.put(
         "db",
         List.of(
             new DownNode(
-                "east-2", "east", true, true, true, List.of("vm"), Optional.of("of a reason"))));
+                "east-2",
+                "east",
+                true,
+                true,
+                true,
+                List.of("vm"),
+                Optional.of("of a reason"),
+                false)));
     downNodes.put(
         "idle",
-        List.of(new DownNode("east-2", "east", true, true, true, List.of(), Optional.empty())));
+        List.of(
+            new DownNode("east-2", "east", true, true, true, List.of(), Optional.empty(), false)));
 
     assertThat(reasons()).containsExactly("HostLost RecoverNode");
     assertThat(findings().getFirst().message())
@@ -261,6 +273,56 @@ class DeploymentFindingsTest {
     assertThat(reasons())
         .as("no node explains this group")
         .containsExactly("HostLost RecoverNode", "LinkDown Explain");
+  }
+
+  @Test
+  void one_group_with_a_split_brain_vetoes_the_recovery_of_its_node() {
+    vm(web).put("availability", "Down");
+    vm(group("db")).put("availability", "Down");
+    downNodes.put(
+        "db",
+        List.of(
+            new DownNode(
+                "east-2", "east", true, true, true, List.of("vm"), Optional.empty(), false)));
+    downNodes.put(
+        "web",
+        List.of(
+            new DownNode(
+                "east-2",
+                "east",
+                true,
+                true,
+                true,
+                List.of("vm"),
+                Optional.of("of a reason"),
+                true)));
+    assertThat(reasons()).containsExactly("HostLost");
+    assertThat(findings().getFirst().details().getFirst()).contains("shop/web", "stale data");
+  }
+
+  @Test
+  void a_lost_site_is_not_recovered_onto_the_stale_side_of_a_split_brain() {
+    verdicts.put("east", "SiteDown");
+    set(web, "Reprotecting", "Unknown", "WasStandAlone");
+    assertThat(reasons()).containsExactly("SiteDown", "LostForGood");
+    group("db");
+    assertThat(reasons()).startsWith("SiteDown RecoverSite");
+    assertThat(findings().getFirst().details())
+        .anyMatch(line -> line.startsWith("The replicas of shop/web were StandAlone"));
+  }
+
+  @Test
+  void the_only_agent_of_a_site_may_restart_without_a_finding_or_a_missed_objective() {
+    verdicts.put("east", "AgentsDown");
+    sitesSince = START;
+    web.put("syncState", "Unknown")
+        .putObject("dataAtRisk")
+        .put("bytes", 0)
+        .put("since", START.minusSeconds(300).toString());
+    now = START.plusSeconds(89);
+    assertThat(reasons()).isEmpty();
+    now = START.plusSeconds(90);
+    assertThat(reasons()).containsExactly("AgentsDown Explain");
   }
 
   @Test
@@ -338,6 +400,7 @@ class DeploymentFindingsTest {
             sites
                 .addObject()
                 .put("name", site)
+                .put("since", Objects.toString(sitesSince, null))
                 .put("verdict", verdicts.getOrDefault(site, "Healthy"))
                 .putArray("witnesses")
                 .add(agents));
@@ -380,6 +443,8 @@ class DeploymentFindingsTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                true,
+                Set.of(),
                 now),
             status.findings());
     json.set("findings", ResourceJson.mapper().valueToTree(found));

@@ -66,7 +66,8 @@ public record GroupObservation(
     NetworkObservation network,
     Selection selection,
     Optional<PlanStage> planStage,
-    SnapshotObservation snapshots) {
+    SnapshotObservation snapshots,
+    RoutineWork routine) {
 
   /** For a group without a selector, network resources or snapshots. */
   public GroupObservation(
@@ -104,7 +105,8 @@ public record GroupObservation(
         NetworkObservation.NONE,
         Selection.NONE,
         Optional.empty(),
-        SnapshotObservation.NONE);
+        SnapshotObservation.NONE,
+        RoutineWork.NONE);
   }
 
   /**
@@ -322,10 +324,20 @@ public record GroupObservation(
         network,
         selection,
         planStage,
-        snapshots);
+        snapshots,
+        routine);
   }
 
   public GroupObservation withSnapshots(SnapshotObservation scheduled) {
+    return with(scheduled, routine);
+  }
+
+  /** Continues the routine work of an earlier observation. */
+  public GroupObservation after(RoutineWork earlier) {
+    return with(snapshots, earlier.next(sites, replication, snapshots, now));
+  }
+
+  private GroupObservation with(SnapshotObservation scheduled, RoutineWork work) {
     return new GroupObservation(
         now,
         deployment,
@@ -345,7 +357,8 @@ public record GroupObservation(
         network,
         selection,
         planStage,
-        scheduled);
+        scheduled,
+        work);
   }
 
   /** Whether one of the VMs needs the object of the finding. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -54,7 +55,13 @@ public final class StuckVms {
                 .filter(command -> !command.agentCanRun() || command.hasFailed())
                 .toList(),
         !hosts.isEmpty()
-            && LostHosts.areConfirmedLost(observed.replication(), hosts.keySet(), observed.now()));
+            && LostHosts.areConfirmedLost(observed.replication(), hosts.keySet(), observed.now()),
+        hosts.keySet().stream()
+            .filter(
+                node ->
+                    observed.replication().ready().contains(node)
+                        || observed.replication().isConnectedTo(node, observed.now()))
+            .collect(Collectors.toSet()));
   }
 
   /**

@@ -4,11 +4,11 @@ import io.siterecovery.common.OutOfService;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.drbd.ConnectionState;
-import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.repair.RefusedLinks;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.status.DownNode;
@@ -26,8 +26,9 @@ import java.util.TreeSet;
  *
  * <p>Kubernetes takes up to 50 seconds to mark a dead node as not ready, which is too late to page
  * someone within a minute. So a node is suspected as soon as its agent is silent and DRBD has lost
- * every connection to it, and is confirmed once Kubernetes agrees. Neither shows that it is off: it
- * may only be cut off. This is for the status, and no failover relies on it.
+ * a connection to it, unless any disk of the deployment is still connected to it. A link that was
+ * down before is no evidence. The node is confirmed once Kubernetes agrees. Neither shows that it
+ * is off: it may only be cut off. This is for the status, and no failover relies on it.
  */
 final class DownNodes {
 
@@ -103,7 +104,9 @@ final class DownNodes {
             .flatMap(vm -> vm.disks().stream())
             .noneMatch(Member.Disk::isOfDrbdOperator),
         vms.stream().map(Member::name).toList(),
-        vms.isEmpty() ? Optional.empty() : restart.obstacle(vms));
+        vms.isEmpty() ? Optional.empty() : restart.obstacle(vms),
+        new RefusedLinks(observed.replication(), observed.now())
+            .isolate(observed.otherThan(site.cluster())));
   }
 
   private static boolean hasReplica(String node, Replication replication) {
@@ -144,17 +147,28 @@ final class DownNodes {
               }
             });
     silent.removeIf(
-        node -> {
-          List<DrbdResourceState.Peer> links =
-              observed.replication().reports().stream()
-                  .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
-                  .flatMap(report -> report.state().peers().stream())
-                  .filter(peer -> peer.name().equals(node))
-                  .toList();
-          return links.stream().anyMatch(peer -> peer.connection().is(ConnectionState.CONNECTED))
-              || (links.isEmpty() && !isConfirmed(site, node));
-        });
+        node ->
+            observed.replication().isConnectedTo(node, observed.now())
+                || !(isConfirmed(site, node) || hasLostLink(node)));
     return silent;
+  }
+
+  /** Whether a peer is trying to restore a link that worked for as long as the node reported. */
+  private boolean hasLostLink(String node) {
+    return observed.replication().reports().stream()
+        .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
+        .filter(
+            report ->
+                report.state().peers().stream()
+                    .anyMatch(
+                        peer ->
+                            peer.name().equals(node)
+                                && !peer.connection().is(ConnectionState.STAND_ALONE)))
+        .anyMatch(
+            report ->
+                observed.replication().reportsOf(report.state().resource()).stream()
+                    .filter(last -> last.node().equals(node))
+                    .allMatch(last -> last.isConnectedTo(report.node())));
   }
 
   private static boolean isConfirmed(Site site, String node) {

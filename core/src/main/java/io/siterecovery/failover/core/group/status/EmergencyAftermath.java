@@ -16,6 +16,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.repair.BlockDifference;
 import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.repair.DrbdCommands;
+import io.siterecovery.failover.core.repair.RefusedLinks;
 import io.siterecovery.failover.core.repair.SplitBrainRepair;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
@@ -25,6 +26,7 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
+import io.siterecovery.model.UserText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +65,18 @@ final class EmergencyAftermath {
     if (diverged.repair().isPresent()) {
       return condition(REPROTECTING, "False", "StandAlone", standAlone(diverged.repair().get()));
     }
+    List<String> silent = unreportedEnds();
+    if (!silent.isEmpty()) {
+      return condition(
+          REPROTECTING,
+          "Unknown",
+          "WasStandAlone",
+          ("replicas were StandAlone when they were last reported, as after a split brain. They cannot be examined or repaired until the node agent reports again on "
+                  + UserText.names(silent, node -> node)
+                  + "\n"
+                  + overwriteWarning())
+              .strip());
+    }
     if (!diverged.differences().isEmpty()) {
       return condition(REPROTECTING, "False", "ReplicasDiffer", differing(diverged.differences()));
     }
@@ -81,6 +95,10 @@ final class EmergencyAftermath {
             "Repairing",
             "node agents are repairing replicas that still report blocks as out of sync")
         : condition(REPROTECTING, "False", "NotSyncing", overwriteWarning());
+  }
+
+  private List<String> unreportedEnds() {
+    return new RefusedLinks(observed.replication(), observed.now()).unreportedNodes();
   }
 
   private String differing(List<BlockDifference> differences) {
@@ -179,12 +197,24 @@ final class EmergencyAftermath {
               + "\nTo repair it, see the Reprotecting condition");
     }
 
+    boolean isUnexamined = !unreportedEnds().isEmpty();
+    // The restart of an agent must not resolve the alert. A lost site has a finding of its own.
+    Optional<Condition> known =
+        new StoredIncidents(observed)
+            .divergence()
+            .filter(_ -> isUnexamined && observed.sites().stream().allMatch(Site::known));
+    if (known.isPresent()) {
+      return condition(SPLIT_BRAIN, "True", "Diverged", known.get().message());
+    }
     Optional<Condition> doubleRuns = new DoubleRuns(observed).report();
     if (doubleRuns.isPresent()) {
       return doubleRuns.get();
     }
     List<String> ran =
         ranElsewhere().entrySet().stream().map(vm -> vm.getKey() + " on " + vm.getValue()).toList();
+    if (ran.isEmpty() && isUnexamined) {
+      return condition(SPLIT_BRAIN, "Unknown", "WasStandAlone", "see the Reprotecting condition");
+    }
     return ran.isEmpty()
         ? condition(SPLIT_BRAIN, "False", "OneSide", "")
         : condition(

@@ -30,6 +30,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.repair.RefusedLinks;
 import io.siterecovery.failover.core.snapshot.SnapshotReport;
 import io.siterecovery.failover.core.status.GroupFindings;
 import io.siterecovery.failover.core.status.ReportedGroup;
@@ -40,6 +41,7 @@ import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionGroupStatusBuilder;
 import io.siterecovery.model.UnprotectedVm;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,6 +59,9 @@ public final class GroupReport {
   /** Limit of the CRD schema: the API server refuses a status that exceeds it. */
   private static final int MAX_WARNINGS = 256;
 
+  /** The connections of other groups' disks do not wake a group. */
+  private static final Duration WITNESS_INTERVAL = Duration.ofSeconds(5);
+
   private final GroupObservation observed;
   private final List<ClusterId> sites;
   private final ReplicationHealth replication;
@@ -69,6 +74,8 @@ public final class GroupReport {
   private final MemberStatuses memberStatuses;
   private final SiteLossConditions siteLoss;
   private final DownNodes downNodes;
+  private final RoutineAllowance routine;
+  private final VmAvailability availability;
 
   /**
    * These values are computed when they are first needed, because most decisions need only a few of
@@ -96,9 +103,11 @@ public final class GroupReport {
     this.diverged = new DivergedVms(observed);
     this.siteLoss = new SiteLossConditions(observed);
     this.downNodes = new DownNodes(observed);
+    this.routine = new RoutineAllowance(observed);
+    this.availability = new VmAvailability(observed, downNodes, routine);
     this.memberStatuses =
         new MemberStatuses(
-            observed, replication, unmoved, diverged, siteLoss, downNodes, snapshots);
+            observed, replication, unmoved, diverged, siteLoss, availability, snapshots);
   }
 
   /** The validation errors at the active site; empty while that site is unreachable. */
@@ -362,7 +371,8 @@ public final class GroupReport {
             && risk.bytes() == 0
             && !Boolean.TRUE.equals(risk.unknown())
             && diverged.repair().isEmpty()
-            && diverged.differences().isEmpty();
+            && diverged.differences().isEmpty()
+            && new RefusedLinks(observed.replication(), observed.now()).unreportedNodes().isEmpty();
     return state.equals("OutOfSync") && complete ? "InSync" : state;
   }
 
@@ -385,6 +395,12 @@ public final class GroupReport {
             .flatMap(member -> Validation.unlistedDisks(member).stream())
             .toList(),
         new DoubleWriters(observed).all(),
+        validations
+            .activeSite()
+            .filter(
+                site -> site.members().stream().anyMatch(vm -> availability.isBlocked(site, vm)))
+            .isPresent(),
+        routine.excusedReasons(),
         observed.now());
   }
 
@@ -455,6 +471,13 @@ public final class GroupReport {
   /** Whether the status depends on heartbeats that are due. Those do not wake a group. */
   public boolean awaitsHeartbeats() {
     return new DoubleWriters(observed).awaitHeartbeats();
+  }
+
+  /** When the status may change without any event of the group. */
+  public Optional<Instant> recheckAt() {
+    return observed.replication().witnesses().isEmpty()
+        ? routine.nextOverrun()
+        : Optional.of(observed.now().plus(WITNESS_INTERVAL));
   }
 
   private static String healthValue(Health health) {

@@ -45,11 +45,11 @@ final class MemberStatuses {
       UnrecoveredVms unmoved,
       DivergedVms diverged,
       SiteLossConditions siteLoss,
-      DownNodes nodes,
+      VmAvailability availability,
       SnapshotReport snapshots) {
     this.snapshots = snapshots;
     this.siteLoss = siteLoss;
-    this.availability = new VmAvailability(observed, nodes);
+    this.availability = availability;
     this.observed = observed;
     this.replication = replication;
     this.unmoved = unmoved;

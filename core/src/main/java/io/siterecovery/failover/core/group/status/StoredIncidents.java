@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.model.Availability;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.Finding;
@@ -12,13 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads what a group's objects have recorded about VMs that ran where they should not. The VMs may
- * have been stopped since.
+ * Reads what a group's objects have recorded about faults that one observation cannot show, such as
+ * VMs that ran where they should not and have been stopped since.
  */
 record StoredIncidents(GroupObservation observed) {
 
@@ -77,6 +80,21 @@ record StoredIncidents(GroupObservation observed) {
         .filter(parts -> parts.length == 2)
         .forEach(parts -> sites.put(parts[0], parts[1]));
     return sites;
+  }
+
+  Set<String> couldNotWrite() {
+    return statuses()
+        .flatMap(StoredIncidents::members)
+        .filter(vm -> vm.availability() == Availability.CANNOT_WRITE)
+        .map(MemberStatus::name)
+        .collect(Collectors.toSet());
+  }
+
+  Optional<Condition> divergence() {
+    return statuses()
+        .flatMap(status -> ConditionType.SPLIT_BRAIN_SUSPECTED.in(status.conditions()).stream())
+        .filter(old -> old.reason().equals("Diverged"))
+        .findFirst();
   }
 
   /** Up to format 9, only the message of the condition named the VMs. */

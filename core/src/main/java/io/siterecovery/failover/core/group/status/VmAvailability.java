@@ -9,6 +9,8 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.RoutineTask;
+import io.siterecovery.failover.core.group.model.RoutineWork;
 import io.siterecovery.failover.core.group.power.IdleVms;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -32,11 +34,17 @@ final class VmAvailability {
   private final GroupObservation observed;
   private final Indexed<GroupVolume> volumes;
   private final DownNodes nodes;
+  private final RoutineAllowance routine;
+
+  /** An overrun stays a fault although a new instance has started to count again. */
+  private final Set<String> couldNotWrite;
 
   /** Computed once, because it reads every member. */
   private final boolean isFrozen;
 
-  VmAvailability(GroupObservation observed, DownNodes nodes) {
+  VmAvailability(GroupObservation observed, DownNodes nodes, RoutineAllowance routine) {
+    this.routine = routine;
+    this.couldNotWrite = new StoredIncidents(observed).couldNotWrite();
     this.observed = observed;
     this.nodes = nodes;
     this.isFrozen = observed.frozenBy().isPresent();
@@ -60,12 +68,30 @@ final class VmAvailability {
     if (pause(member).filter(PAUSED_BY_USER::equals).isPresent()) {
       return Availability.STOPPED;
     }
-    if (pause(member).isPresent() || writeObstacle(home.cluster(), vm).isPresent()) {
+    if (isBlocked(home, member) || hasOverrun(home, member)) {
       return Availability.CANNOT_WRITE;
     }
     return resources(vm).allMatch(resource -> isReported(home, member, resource))
         ? Availability.RUNNING
         : Availability.UNKNOWN;
+  }
+
+  /**
+   * Whether a fault of its storage keeps the VM from writing. Only that is a reason to fail over.
+   */
+  boolean isBlocked(Site site, Member member) {
+    return (pause(member).filter(reason -> !reason.equals(PAUSED_BY_USER)).isPresent()
+            && RoutineWork.pause(member, observed.snapshots()).isEmpty())
+        || inUse(site.cluster(), member.name())
+            .anyMatch(report -> fault(report.state()).isPresent());
+  }
+
+  private boolean hasOverrun(Site site, Member member) {
+    boolean isNew = !couldNotWrite.contains(member.name());
+    return (pause(member).isPresent() && !(isNew && routine.allowsPause(member)))
+        || (inUse(site.cluster(), member.name())
+                .anyMatch(report -> isSuspendedByUser(report.state()))
+            && !(isNew && routine.allows(RoutineTask.Kind.STORAGE_SNAPSHOT, member.name())));
   }
 
   /** Why a VM that KubeVirt shows at a site does not do its work there. */
@@ -104,19 +130,33 @@ final class VmAvailability {
   }
 
   private Optional<String> writeObstacle(ClusterId site, String vm) {
-    return resources(vm)
-        .flatMap(resource -> current(site, resource))
-        .filter(NodeReport::isInUse)
+    return inUse(site, vm)
         .flatMap(
             report -> obstacle(report.state()).map(what -> report.node() + " " + what).stream())
         .findFirst();
   }
 
+  private Stream<NodeReport> inUse(ClusterId site, String vm) {
+    return resources(vm).flatMap(resource -> current(site, resource)).filter(NodeReport::isInUse);
+  }
+
   private static Optional<String> obstacle(DrbdResourceState state) {
+    return fault(state)
+        .or(
+            () ->
+                Optional.of("has suspended I/O (user), as for a snapshot")
+                    .filter(_ -> isSuspendedByUser(state)));
+  }
+
+  private static boolean isSuspendedByUser(DrbdResourceState state) {
+    return state.suspended().contains("user");
+  }
+
+  private static Optional<String> fault(DrbdResourceState state) {
     if (state.volumes().stream().anyMatch(volume -> Boolean.FALSE.equals(volume.quorum()))) {
       return Optional.of("has lost DRBD quorum");
     }
-    if (state.suspended().stream().anyMatch(why -> !why.isEmpty() && !why.equals("no"))) {
+    if (state.suspended().stream().anyMatch(why -> !Set.of("", "no", "user").contains(why))) {
       return Optional.of("has suspended I/O (%s)".formatted(String.join(", ", state.suspended())));
     }
     if (Boolean.TRUE.equals(state.forceIoFailures())) {

@@ -1,0 +1,43 @@
+package io.siterecovery.failover.core.group.model;
+
+import io.siterecovery.failover.core.replication.Freshness;
+import java.time.Duration;
+
+/**
+ * Work that disturbs a VM or its replication for a while, and then ends without a user's help.
+ *
+ * @param subject the VM, or the node of an agent
+ */
+public record RoutineTask(Kind kind, String subject) {
+
+  /** Each kind has a limit, after which its effects are faults. */
+  public enum Kind {
+    /** A freeze for one of our snapshots, which KubeVirt gives up after this time. */
+    SCHEDULED_FREEZE(Duration.ofMinutes(2)),
+    /**
+     * Any other freeze. KubeVirt's snapshots and Velero's hooks thaw after this time by default.
+     */
+    FREEZE(Duration.ofMinutes(5)),
+    /** KubeVirt pauses a busy guest to finish its migration. */
+    MIGRATION_PAUSE(Duration.ofMinutes(5)),
+    /** LINSTOR suspends I/O on every replica while it takes a snapshot. */
+    STORAGE_SNAPSHOT(Duration.ofMinutes(1)),
+    /** KubeVirt locks a VM during its snapshot. */
+    VM_SNAPSHOT(Duration.ofMinutes(5)),
+    LIVE_MIGRATION(Duration.ofMinutes(15)),
+    VOLUME_MIGRATION(Duration.ofHours(1)),
+    /** DRBD may resync the added blocks. */
+    RESIZE(Duration.ofMinutes(5)),
+    AGENT_RESTART(Freshness.RESTART_LIMIT);
+
+    private final Duration limit;
+
+    Kind(Duration limit) {
+      this.limit = limit;
+    }
+
+    public Duration limit() {
+      return limit;
+    }
+  }
+}
