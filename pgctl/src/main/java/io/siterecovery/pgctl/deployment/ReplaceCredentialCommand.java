@@ -97,6 +97,15 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
         role == Site.Role.PRIMARY
             ? ZoneConditions.PRIMARY_CREDENTIAL
             : ZoneConditions.DR_CREDENTIAL;
+    // Without an earlier rejection, the absence of one says nothing about the new credential.
+    if (zone.failing(rejection).isEmpty()) {
+      clusters
+          .terminal()
+          .println(
+              "Saved the credential of deployment %s for site %s. To check that the site accepts it, run: pgctl deployment preflight %s"
+                  .formatted(name, site, name));
+      return 0;
+    }
     boolean accepted =
         new ObjectWatch(
                 quorum, ResourceKind.PROTECTION_ZONE, zone.namespace(), zone.object().name())

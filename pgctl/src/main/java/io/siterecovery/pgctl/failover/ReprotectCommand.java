@@ -13,6 +13,7 @@ import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.connection.Site;
 import io.siterecovery.pgctl.operation.FailoverLocation;
 import io.siterecovery.pgctl.operation.Outcome;
+import io.siterecovery.pgctl.operation.StatusTrust;
 import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.Group;
@@ -82,7 +83,15 @@ public final class ReprotectCommand implements Callable<Integer> {
       description = "How long to wait (default: 150). The repair continues after a timeout.")
   private int timeout = DEFAULT_TIMEOUT_SECONDS;
 
-  @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters;
+
+  public ReprotectCommand() {
+    this(new Connection());
+  }
+
+  ReprotectCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
 
   @Override
   public Integer call() {
@@ -98,9 +107,7 @@ public final class ReprotectCommand implements Callable<Integer> {
               + " has no active site, so pgctl cannot tell which data to keep. For details, run: pgctl status");
     }
     if (!group.reason("Reprotecting").equals("StandAlone") && !group.replicasDiffer()) {
-      terminal.success(
-          "Nothing to repair: no replica of " + id + " is StandAlone or waits for an approval");
-      return 0;
+      return withoutRepair(terminal, group);
     }
     Map<String, DivergedData> diverged = diverged(group);
     if (!diverged.isEmpty() && !isApproved(terminal, group, active, diverged)) {
@@ -120,6 +127,32 @@ public final class ReprotectCommand implements Callable<Integer> {
                 .build(),
             clusters.settings());
     return follow(terminal, location, failover);
+  }
+
+  /** DRBD notices a split brain only when replicas meet, so only connected ones rule it out. */
+  private int withoutRepair(Terminal terminal, Group group) {
+    Optional<String> doubt = StatusTrust.doubt(clusters, group).or(() -> unseenReplicas(group));
+    if (doubt.isPresent()) {
+      throw new Failure(
+          Failure.Kind.REFUSED,
+          "nothing was changed: cannot tell whether %s needs a repair: %s\nNext: run pgctl status, fix what it reports, and run this command again"
+              .formatted(group.id(), doubt.get()));
+    }
+    terminal.success(
+        "Nothing to repair: the replicas of %s are %s"
+            .formatted(
+                group.id(),
+                group.isResyncing() ? "already being resynced" : "connected and in sync"));
+    return 0;
+  }
+
+  private static Optional<String> unseenReplicas(Group group) {
+    if (group.reason("Reprotecting").equals("WasStandAlone")) {
+      return Optional.of(group.message("Reprotecting"));
+    }
+    return group.isReplicationHealthy() || group.isResyncing()
+        ? Optional.empty()
+        : Optional.of(group.message("ReplicationHealthy"));
   }
 
   /** Picks the newest epoch, because a site that has just returned may report a stale status. */

@@ -106,11 +106,29 @@ public final class UnfreezeCommand implements Callable<Integer> {
     }
     if (steps.isEmpty()) {
       if (complete) {
-        terminal.success("No groups are frozen");
+        reportNoSteps(terminal, overview);
       }
       return complete ? 0 : ExitCodes.FAILED;
     }
     return isConfirmed(steps, overview) && adopt(steps, quorum) && complete ? 0 : ExitCodes.FAILED;
+  }
+
+  /** Having nothing to record does not show that nothing is frozen. */
+  static void reportNoSteps(Terminal terminal, Overview overview) {
+    List<Group> waiting = overview.groups().stream().filter(FrozenGroups::isFrozen).toList();
+    List<ClusterReply> unread =
+        overview.replies().stream().filter(reply -> reply.failure().isPresent()).toList();
+    if (!waiting.isEmpty()) {
+      terminal.warning(
+          "The active site of %s is already recorded, but the control plane has not confirmed that yet. Run: pgctl status"
+              .formatted(UserText.names(waiting, Group::id)));
+    } else if (!unread.isEmpty()) {
+      terminal.warning(
+          "No groups are frozen on the clusters that responded. Not checked: "
+              + UserText.names(unread, reply -> reply.site().name()));
+    } else {
+      terminal.success("No groups are frozen");
+    }
   }
 
   /** Each group that is frozen, or will be once the control plane sees its tokens. */

@@ -12,6 +12,7 @@ import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.connection.Site;
 import io.siterecovery.pgctl.operation.FailoverLocation;
+import io.siterecovery.pgctl.operation.StatusTrust;
 import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.Group;
@@ -53,7 +54,15 @@ public final class SyncCommand implements Callable<Integer> {
       description = "How long to wait (default: 60).")
   private int timeout = 60;
 
-  @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters;
+
+  public SyncCommand() {
+    this(new Connection());
+  }
+
+  SyncCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
 
   @Override
   public Integer call() {
@@ -78,13 +87,20 @@ public final class SyncCommand implements Callable<Integer> {
                   resource -> {
                     Group observed = new Group(location.api().name(), resource);
                     printer.update(message(observed));
-                    return observed.is(Group.SYNCED);
+                    return observed.is(Group.SYNCED) && !StatusTrust.isBehind(observed);
                   },
                   printer::update,
                   Duration.ofSeconds(timeout));
     }
     if (synced.isPresent()) {
-      terminal.success(message(new Group(location.api().name(), synced.get())));
+      Group observed = new Group(location.api().name(), synced.get());
+      Optional<String> doubt = StatusTrust.doubt(clusters, observed);
+      if (doubt.isPresent()) {
+        terminal.failure(
+            "Cannot tell whether the group is synced: " + doubt.get() + ". Run: pgctl status");
+        return ExitCodes.FAILED;
+      }
+      terminal.success(message(observed));
       return 0;
     }
     Group observed =

@@ -1,18 +1,23 @@
 package io.siterecovery.pgctl.group;
 
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cli.ExitCodes;
 import io.siterecovery.pgctl.cli.GroupKind;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.connection.Site;
+import io.siterecovery.pgctl.operation.StatusTrust;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.GroupName;
 import io.siterecovery.pgctl.resource.Groups;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,6 +26,8 @@ import picocli.CommandLine.Parameters;
 /** {@code pgctl validate}: checks that a group is protected and ready for failover. */
 @Command(name = "validate", description = "Validate a group on both clusters.")
 public final class ValidateCommand implements Callable<Integer> {
+
+  private static final Duration EDIT_CHECKED_WITHIN = Duration.ofSeconds(5);
 
   @Parameters(
       index = "0",
@@ -56,7 +63,7 @@ public final class ValidateCommand implements Callable<Integer> {
               + site.name()
               + "):");
       try {
-        Group observed = Groups.read(site, name);
+        Group observed = current(site, name);
         copies.add(observed);
         terminal.success("Protection Group exists");
         valid &=
@@ -80,6 +87,17 @@ public final class ValidateCommand implements Callable<Integer> {
     emergency(
         terminal,
         copies.stream().filter(Group::isActiveHere).findFirst().orElse(copies.getFirst()));
+    Optional<String> doubt =
+        copies.stream().anyMatch(StatusTrust::isBehind)
+            ? Optional.of("the control plane has not checked the latest edit yet")
+            : StatusTrust.doubt(clusters, copies.getFirst());
+    if (doubt.isPresent()) {
+      terminal.sentence(
+          "OVERALL: " + terminal.red("✗") + " ",
+          "  ",
+          "Unknown: " + doubt.get() + ". Run: pgctl status");
+      return ExitCodes.FAILED;
+    }
     if (valid && ready.isEmpty()) {
       terminal.println(
           "OVERALL: " + terminal.green("✓") + " Configuration valid, ready for failover");
@@ -92,6 +110,19 @@ public final class ValidateCommand implements Callable<Integer> {
             ? "Configuration valid, but not ready for failover: " + ready
             : "Not ready for failover");
     return ExitCodes.FAILED;
+  }
+
+  private static Group current(Site site, GroupName name) {
+    Group first = Groups.read(site, name);
+    return !StatusTrust.isBehind(first)
+        ? first
+        : new ObjectWatch(site.api(), ResourceKind.PROTECTION_GROUP, name.namespace(), name.name())
+            .until(
+                now -> !StatusTrust.isBehind(new Group(site.name(), now)),
+                _ -> {},
+                EDIT_CHECKED_WITHIN)
+            .map(now -> new Group(site.name(), now))
+            .orElse(first);
   }
 
   /** Prints the impact of losing either site. OVERALL covers only a planned failover. */
@@ -154,6 +185,10 @@ public final class ValidateCommand implements Callable<Integer> {
       group.condition(Group.INVALID).stream()
           .flatMap(faults -> faults.message().lines())
           .forEach(fault -> terminal.sentence("  ", "  ", fault));
+      return false;
+    }
+    if (!group.isFalse(Group.INVALID)) {
+      terminal.failure("Not validated yet");
       return false;
     }
     List.of(checks).forEach(terminal::success);

@@ -120,6 +120,13 @@ record ConnectionFindings(Overview overview) {
     if (stranded.isEmpty() || overview.survivors(site).isEmpty()) {
       return finding;
     }
+    // The other site still replicates from it, so only this user's route to the site is down.
+    if (overview.canFailOver() && stranded.stream().anyMatch(Group::isReplicationHealthy)) {
+      return sentence(
+          "Unreachable",
+          why.sentence()
+              + "\nIts replicas are still connected, so the site may be running. Check your own connection to it.");
+    }
     return finding
         .withDetails(List.of("Not recovered: " + UserText.names(stranded, Group::id)))
         .withAction(

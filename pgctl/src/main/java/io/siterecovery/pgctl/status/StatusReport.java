@@ -101,7 +101,12 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
         .filter(one -> !one.severity().equals(Finding.INFO))
         .map(Finding::reason)
         .findFirst()
-        .orElse(group.isReady() ? OK : "InOperation");
+        .orElse(
+            group.isReady()
+                ? OK
+                : group.isInFailover() || group.readiness().equals("InOperation")
+                    ? "InOperation"
+                    : "Busy");
   }
 
   boolean isAtLostSite(Group group) {

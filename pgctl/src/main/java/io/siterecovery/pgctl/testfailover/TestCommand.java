@@ -149,13 +149,18 @@ public final class TestCommand implements Callable<Integer> {
     return manifest;
   }
 
-  private static void line(
-      Terminal terminal, String subject, String state, @Nullable String message) {
+  /** A test can end before it has reached a VM or a probe, which has then proven nothing. */
+  static void line(Terminal terminal, String subject, String state, @Nullable String message) {
     String line = subject + ": " + Objects.requireNonNullElse(message, state);
-    if (state.equals("Failed")) {
-      terminal.failure(line);
-    } else {
-      terminal.success(line);
+    switch (state) {
+      case "Verified", "Succeeded" -> terminal.success(line);
+      case "Failed" -> terminal.failure(line);
+      default ->
+          terminal.warning(
+              subject
+                  + ": not verified; it was still "
+                  + state
+                  + (message == null ? "" : ": " + message));
     }
   }
 

@@ -117,6 +117,25 @@ class StatusAdviceTest {
   }
 
   @Test
+  void no_failover_is_advised_from_a_site_that_only_this_user_cannot_reach() {
+    assertThat(
+            commands(unreachable(PRIMARY), reachable(DR, web.set("replicationHealth", "Healthy"))))
+        .isEmpty();
+  }
+
+  @Test
+  void a_group_that_waits_for_routine_work_is_neither_ready_nor_failing_over() {
+    ClusterReplies.Draft busy =
+        group("web", "cluster1")
+            .vm("Running")
+            .with("ReadyForFailover", "Unknown", "SnapshotRunning")
+            .ready();
+    JsonNode json = report(reachable(PRIMARY, busy), reachable(DR), quorum(healthy()));
+    assertThat(json.path("findings")).isEmpty();
+    assertThat(json.at("/groups/0/status").asText()).isEqualTo("Busy");
+  }
+
+  @Test
   void a_rejected_login_is_not_reported_as_a_lost_site() {
     ClusterReply refuses =
         new ClusterReply(

@@ -1,0 +1,31 @@
+package io.siterecovery.pgctl.testfailover;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.siterecovery.pgctl.output.Terminal;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TestCommandTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "Verified, true",
+    "Succeeded, true",
+    "Failed, false",
+    "Waiting, false",
+    "Starting, false",
+    "Running, false",
+    "FromANewerRelease, false"
+  })
+  void only_what_has_passed_gets_a_check_mark(String state, boolean passed) {
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(printed, true, UTF_8);
+    TestCommand.line(Terminal.plain(out, out), "web", state, null);
+    assertThat(printed.toString(UTF_8)).contains(state);
+    assertThat(printed.toString(UTF_8).contains("✓")).isEqualTo(passed);
+  }
+}
