@@ -105,7 +105,7 @@ public final class ScheduledTests implements Capability {
     @Override
     public boolean hasRun(Instant due) {
       return observed.sites().stream()
-          .flatMap(site -> site.copy().stream())
+          .flatMap(site -> site.object().stream())
           .flatMap(copy -> Optional.ofNullable(copy.status().lastTest()).stream())
           .map(test -> test.name().substring(test.name().lastIndexOf('/') + 1))
           .anyMatch(ScheduledTestPolicy.name(observed.group(), due)::equals);

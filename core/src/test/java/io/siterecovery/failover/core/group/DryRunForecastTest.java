@@ -89,6 +89,13 @@ class DryRunForecastTest extends GroupScene {
   }
 
   @Test
+  void a_deleted_member_is_named_although_the_object_at_the_source_is_invalid() {
+    source.down().exists = false;
+    source.specFault = Optional.of("spec.priority: too high");
+    assertThat(first().warning()).startsWith("was deleted on cluster1");
+  }
+
+  @Test
   void a_vm_that_runs_at_the_target_is_done() {
     ownership = Optional.of(AT_SOURCE.grant(TARGET));
     target.up().marked(ownership.get());

@@ -198,7 +198,7 @@ public final class DryRunForecast {
    * observed, a missing VM there means nothing.
    */
   private @Nullable String warning(Member vm) {
-    if (source.copy().isEmpty() || vm.vm().isEmpty()) {
+    if (source.object().isEmpty() || vm.vm().isEmpty()) {
       return null;
     }
     boolean deleted =
@@ -211,7 +211,10 @@ public final class DryRunForecast {
     }
     boolean stopped =
         group.activeSite().filter(source.cluster()::equals).isPresent()
-            && "stopped".equals(source.copy().get().spec().desiredState());
+            && group
+                .specAt(source)
+                .filter(spec -> "stopped".equals(spec.desiredState()))
+                .isPresent();
     return stopped
         ? "is stopped on %s because the group has desiredState: stopped, but a failover will start it"
             .formatted(source.cluster())
