@@ -42,6 +42,7 @@ tests:
       - {series: 'site_recovery_groups_emergency{tenant="a",readiness="NotRecoverable"}', values: '0x10 1x50'}
       - {series: 'site_recovery_groups_emergency{tenant="b",readiness="DataAtRisk"}', values: '0x10 1x50'}
       - {series: 'site_recovery_groups_emergency{tenant="c",readiness="Unknown"}', values: '0x10 1x50'}
+      - {series: 'site_recovery_findings{tenant="c",severity="Warning",reason="AgentsDown"}', values: '0x11 1x49'}
       - {series: 'site_recovery_groups_standby_loss{tenant="d",outcome="ProductionFreezes"}', values: '0x10 2x50'}
     promql_expr_test:
       - expr: count by (alertname, tenant) (ALERTS{tenant!="",alertstate="firing"})
@@ -51,6 +52,19 @@ tests:
           - {labels: '{alertname="SiteRecoveryNotReadyForEmergency",tenant="b"}', value: 1}
           - {labels: '{alertname="SiteRecoveryNotReadyForEmergency",tenant="c"}', value: 1}
           - {labels: '{alertname="SiteRecoveryStandbyLossFreezesProduction",tenant="d"}', value: 1}
+  - name: a long rolling upgrade of the agents fires nothing, but one agent that stays down does
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_groups_emergency{tenant="rolling",readiness="Unknown"}', values: '1x60'}
+      - {series: 'site_recovery_groups_replication{tenant="rolling",health="Unknown"}', values: '1x60'}
+      - {series: 'site_recovery_findings{tenant="rolling",severity="Warning",reason="Unprotected"}', values: '1x60'}
+      - {series: 'site_recovery_findings{tenant="rolling",severity="Warning",reason="AgentsDown"}', values: '0x60'}
+      - {series: 'site_recovery_groups_replication{tenant="stuck",health="Unknown"}', values: '1x60'}
+      - {series: 'site_recovery_findings{tenant="stuck",severity="Warning",reason="ReplicationNotHealthy"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (alertname, tenant) (ALERTS{tenant!="",alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="SiteRecoveryReplicationDegraded",tenant="stuck"}', value: 1}]
   - name: all instances are gone
     interval: 1m
     input_series:
@@ -191,7 +205,7 @@ tests:
           - exp_labels: {severity: critical, tenant: prod, node: east-2}
             exp_annotations:
               summary: "east-2 is down, with 4 protected VMs of deployment prod."
-              description: "Make sure that it is off. To recover its VMs, run: pgctl node recover east-2"
+              description: "If pgctl status offers to recover its VMs, make sure that the node is off, and run: pgctl node recover east-2"
               runbook: docs/runbook.md#a-node-is-down
               console: "/deployments/prod"
   - name: SiteRecoveryCredentialExpires follows the credential's own expiry

@@ -28,7 +28,14 @@ groups:
           description: "To see the errors, run: kubectl describe protectiongroup"
           runbook: docs/runbook.md#first-what-is-wrong
       - alert: SiteRecoveryReplicationDegraded
-        expr: sum by (tenant) (max by (tenant, health) (site_recovery_groups_replication{health!="Healthy"})) > 0
+        # During a rolling upgrade of many agents, some group is always unknown. That counts only
+        # beside a finding that could be its cause.
+        expr: >-
+          sum by (tenant) (max by (tenant, health) (
+            site_recovery_groups_replication{health!~"Healthy|Unknown"}
+            or (site_recovery_groups_replication{health="Unknown"} and on (tenant)
+              site_recovery_findings{severity!="Info",reason!~"Unprotected.*|NotTested|NoRecentSnapshot|UnsafeStorageClass|ProductionFreezes|SiteWarning|Maintenance|CredentialExpires|LastCopy|NewDisks"} > 0)
+          )) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -44,7 +51,13 @@ groups:
           description: "If the active site fails now, everything written since the group was last in sync is lost. Check replication: kubectl describe protectiongroup"
           runbook: docs/runbook.md#first-what-is-wrong
       - alert: SiteRecoveryNotReadyForEmergency
-        expr: sum by (tenant) (max by (tenant, readiness) (site_recovery_groups_emergency{readiness!~"Unattended|ConfirmationNeeded"})) > 0
+        # Unknown counts as it does for SiteRecoveryReplicationDegraded.
+        expr: >-
+          sum by (tenant) (max by (tenant, readiness) (
+            site_recovery_groups_emergency{readiness!~"Unattended|ConfirmationNeeded|Unknown"}
+            or (site_recovery_groups_emergency{readiness="Unknown"} and on (tenant)
+              site_recovery_findings{severity!="Info",reason!~"Unprotected.*|NotTested|NoRecentSnapshot|UnsafeStorageClass|ProductionFreezes|SiteWarning|Maintenance|CredentialExpires|LastCopy|NewDisks"} > 0)
+          )) > 0
         for: 15m
         labels: {severity: critical}
         annotations:
@@ -146,7 +159,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.node }} is down, with {{ $value }} protected VMs of deployment {{ $labels.tenant }}."
-          description: "Make sure that it is off. To recover its VMs, run: pgctl node recover {{ $labels.node }}"
+          description: "If pgctl status offers to recover its VMs, make sure that the node is off, and run: pgctl node recover {{ $labels.node }}"
           runbook: docs/runbook.md#a-node-is-down
           console: "/deployments/{{ $labels.tenant }}"
       - alert: SiteRecoveryVmsDown
