@@ -22,6 +22,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.status.ReplacedDisk;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
@@ -203,7 +204,17 @@ final class GroupObserver {
         view.network().selection(group),
         Optional.ofNullable(stages.all().get(group)),
         view.snapshots(group),
-        RoutineWork.NONE);
+        RoutineWork.NONE,
+        replacedDisks(group, sites, ownership));
+  }
+
+  private List<ReplacedDisk> replacedDisks(
+      GroupId group, List<Site> sites, Optional<ObservedOwnership> ownership) {
+    boolean isAtDr =
+        ownership.filter(o -> o.ownership().owner().isAt(clusters.getLast())).isPresent();
+    List<Site> activeFirst = isAtDr ? sites.reversed() : sites;
+    return new ReplacedDisks(view, group.namespace())
+        .of(activeFirst.getFirst(), activeFirst.getLast());
   }
 
   private Optional<UnjoinedVms> unjoined(

@@ -44,6 +44,8 @@ class ZonesTest {
   private final TenantView view = new TenantView(_ -> {});
   private final List<String> verdicts = new ArrayList<>();
   private int version = 1;
+  private Map<String, String> stored = Map.of();
+  private boolean isListed = true;
 
   @Test
   void agents_that_resume_reporting_are_noticed_after_all_had_stopped() {
@@ -72,12 +74,24 @@ class ZonesTest {
     assertThat(verdicts).endsWith("SiteDown", "Unknown");
   }
 
+  @Test
+  void a_new_instance_leaves_the_status_alone_while_it_lists_a_site_but_not_for_long() {
+    stored = Map.of("reportedAt", START.toString());
+    isListed = false;
+    start(true);
+    heartbeatFor(8, "east", "west");
+    assertThat(verdicts).isEmpty();
+    heartbeatFor(6, "east", "west");
+    assertThat(verdicts).containsExactly("Healthy");
+  }
+
   private void start(boolean eastReachable) {
     view.apply(
         new FactKey(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE.qualified(), "dr-prod", "prod"),
-        ResponseFacts.customResource(zone(Map.of())));
+        ResponseFacts.customResource(zone(stored)));
     view.apply(
-        FactKey.reachability("east"), new ReachabilityFact(eastReachable, true, START, "east", ""));
+        FactKey.reachability("east"),
+        new ReachabilityFact(eastReachable, isListed, START, "east", ""));
     view.apply(FactKey.reachability("west"), new ReachabilityFact(true, true, START, "west", ""));
     heartbeatFor(1, "east", "west");
     KubernetesApi quorum =

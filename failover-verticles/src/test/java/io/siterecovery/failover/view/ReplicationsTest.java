@@ -151,6 +151,39 @@ class ReplicationsTest {
   }
 
   @Test
+  void another_disk_shows_that_a_node_with_a_silent_agent_runs() {
+    node(SOURCE, "n1");
+    beat(SOURCE, "site1", "n1", NOW.minusSeconds(11));
+    beat(TARGET, "site2", "n2", NOW);
+    emit(ConnectionState.STAND_ALONE);
+    assertThat(replication().isConnectedTo("n1", NOW)).isFalse();
+    DrbdResourceState own = state("n2", "n1");
+    DrbdResourceState other =
+        new DrbdResourceState(
+            "n2",
+            "pvc-other",
+            "run-1",
+            1,
+            NOW,
+            own.role(),
+            own.suspended(),
+            false,
+            true,
+            1,
+            own.volumes(),
+            own.peers());
+    view.applyDrbd(
+        TARGET.name(),
+        "n2",
+        "pvc-other",
+        new RoutedDrbdState(TARGET.name(), "site2", 2, NOW, other));
+    assertThat(replication().isConnectedTo("n1", NOW)).isTrue();
+    assertThat(replication().isConnectedTo("n1", NOW.plusSeconds(11)))
+        .as("the witness is silent too")
+        .isFalse();
+  }
+
+  @Test
   void a_connected_replica_exists() {
     emit(ConnectionState.CONNECTED);
     node(SOURCE, "n3");

@@ -61,6 +61,82 @@ class AccidentsE2E {
   }
 
   @Test
+  void a_vm_that_is_created_again_on_a_new_disk_is_reported_and_can_go_back() throws Exception {
+    protect("again");
+    PgctlPrompt pgctl = new PgctlPrompt(in.world);
+    String claim = in.primary.field("vm", "again", NAMESPACE, "{..claimName}");
+    String old = in.primary.field("pvc", claim, NAMESPACE, "{.spec.volumeName}");
+    ObjectNode vm = manifest("vm", "again");
+    ObjectNode pvc = manifest("pvc", claim);
+
+    in.primary.ok("delete", "vm/again", "pvc/" + claim, "-n", NAMESPACE);
+    awaitFinding("again is missing. If you just create it again");
+    assertThat(pgctl.type("explain mistake").text()).contains("new, empty disks");
+    pvc.withObject("/spec").remove("volumeName");
+    in.primary.apply(pvc.toString());
+    in.primary.apply(vm.toString());
+    awaitFinding("is in the Released PersistentVolume " + old + " on cluster1");
+    awaitReady("again");
+    assertThat(pgctl.type("status").text()).containsPattern("production/again .* NewDisks");
+
+    in.primary.ok(
+        "patch",
+        "pv",
+        old,
+        "--type",
+        "merge",
+        "-p",
+        "{\"spec\":{\"claimRef\":{\"name\":\"previous\",\"uid\":null,\"resourceVersion\":null}}}");
+    pvc.withObject("/metadata").put("name", "previous");
+    pvc.withObject("/spec").put("volumeName", old);
+    in.primary.apply(pvc.toString());
+    awaitField(in.primary, "pvc", "previous", "{.status.phase}", "Bound"::equals);
+    Kubectl.Answer back =
+        pgctl.type(
+            "restore again -n production --yes --switch-to %s=previous"
+                .formatted(vm.at("/spec/template/spec/volumes/0/name").asText()));
+    assertThat(back.code()).as(back.text()).isZero();
+    awaitField(in.dr, "pvc", "previous", "{.spec.volumeName}", old::equals);
+    await().atMost(TIMEOUT).until(() -> !findings().contains("NewDisks"));
+  }
+
+  /** The object as Git would have it. */
+  private ObjectNode manifest(String kind, String name) throws Exception {
+    ObjectNode object =
+        (ObjectNode)
+            ResourceJson.mapper()
+                .readTree(in.primary.ok("get", kind, name, "-n", NAMESPACE, "-o", "json"));
+    object.remove("status");
+    object.withObject("/metadata").retain("name", "namespace");
+    return object;
+  }
+
+  @Test
+  void suspended_io_becomes_a_finding_when_its_limit_passes_without_any_event() {
+    protect("held");
+    String node = in.primary.field("vmi", "held", NAMESPACE, "{.status.nodeName}");
+    String disk = in.primary.field("pg", "held", NAMESPACE, "{..drbdResource}");
+    in.world.drbd().admin().suspend(node, disk, true);
+    awaitField(
+        in.primary,
+        "pg",
+        "held",
+        "{.status.virtualMachines[0].reason}",
+        now -> now.contains("suspended I/O"));
+    assertThat(in.primary.field("pg", "held", NAMESPACE, "{.status.findings[*].reason}"))
+        .doesNotContain("CannotWrite", "ReplicationNotHealthy", "NoSecondReplica");
+
+    awaitField(
+        in.primary,
+        "pg",
+        "held",
+        "{.status.findings[*].reason}",
+        now -> now.contains("CannotWrite"));
+    in.world.drbd().admin().suspend(node, disk, false);
+    awaitReady("held");
+  }
+
+  @Test
   void an_older_group_object_follows_its_copy_and_an_edit_still_applies() throws Exception {
     protect("older", "retired");
     String revision = "{.metadata.annotations.siterecovery\\.trilio\\.io/spec-revision}";

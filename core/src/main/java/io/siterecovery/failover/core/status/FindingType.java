@@ -52,6 +52,7 @@ enum FindingType {
 
   // Risks.
   RECOVERY_POINT_MISSED("RecoveryPointMissed", Finding.CRITICAL),
+  NEW_DISKS("NewDisks", Finding.WARNING),
   NO_SECOND_REPLICA("NoSecondReplica", Finding.WARNING, Trait.BLOCKS),
   CHECKING("Checking", Finding.WARNING),
   STATE_UNKNOWN("StateUnknown", Finding.WARNING, Trait.SYMPTOM),

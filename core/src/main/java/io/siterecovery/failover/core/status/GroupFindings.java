@@ -61,6 +61,7 @@ public final class GroupFindings {
       List<DoubleWriter> doubleWriters,
       boolean storageFails,
       Set<String> excused,
+      List<ReplacedDisk> replacedDisks,
       Instant now) {}
 
   private final ReportedGroup group;
@@ -176,6 +177,7 @@ public final class GroupFindings {
     splitBrain(active);
     replication(standby);
     readiness(standby);
+    DiskFindings.replaced(group, context.replacedDisks()).ifPresent(found::add);
     upkeep();
     if (!active.equals(context.sites().getFirst())) {
       found.add(raise(FindingType.FAILBACK_PENDING, "failed over to " + active));
@@ -459,11 +461,13 @@ public final class GroupFindings {
                         names(vms, MemberStatus::name)))
             .withSubjects(
                 vms.stream().map(vm -> Subject.vm(group.id().namespace(), vm.name())).toList())
-            .withDetails(
-                vms.stream().limit(UserText.MAX_NAMED).map(GroupFindings::described).toList()));
+            .withDetails(vms.stream().limit(UserText.MAX_NAMED).map(this::described).toList()));
   }
 
-  private static String described(MemberStatus vm) {
+  private String described(MemberStatus vm) {
+    if (vm.state().equals("Missing")) {
+      return DiskFindings.missingVm(group.id(), vm.name());
+    }
     if (vm.reason() != null) {
       return vm.name() + ": " + String.join("", firstLine(vm.reason()));
     }

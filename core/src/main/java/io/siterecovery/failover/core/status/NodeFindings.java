@@ -60,7 +60,7 @@ final class NodeFindings {
       return hostLost(
           group,
           node,
-          "Power the node on. The replicas of %s were StandAlone, as after a split brain, so a failover or the out-of-service taint would start its VMs on stale data. If the node will never return, see: %s"
+          "%s had StandAlone replicas, as after a split brain, so a failover or the out-of-service taint would start its VMs on stale data. Power the node on. If it will never return, see: %s"
               .formatted(group.id(), Commands.explain("WasStandAlone")));
     }
     String advice =

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.RoutineWork;
 import io.siterecovery.failover.core.group.model.Selection;
 import io.siterecovery.failover.core.group.model.SnapshotObservation;
 import io.siterecovery.failover.core.group.network.NetworkFeatures;
@@ -117,7 +118,9 @@ abstract class NetworkScene extends GroupScene {
             dns),
         Selection.NONE,
         Optional.empty(),
-        SnapshotObservation.NONE);
+        SnapshotObservation.NONE,
+        RoutineWork.NONE,
+        List.of());
   }
 
   static ObjectNode yaml(String text) {

@@ -44,6 +44,7 @@ class DeploymentFindingsTest {
   private final ObjectNode web = group("web");
   private final Map<String, List<DownNode>> downNodes = new HashMap<>();
   private final Map<String, Instant> expiry = new HashMap<>();
+  private final List<ReplacedDisk> replaced = new ArrayList<>();
   private Instant now = START;
   private @Nullable Instant sitesSince;
   private String agents = "node agents reporting";
@@ -326,6 +327,31 @@ class DeploymentFindingsTest {
   }
 
   @Test
+  void a_missing_vm_has_a_next_step() {
+    vm(web).put("state", "Missing").put("availability", "Down");
+    assertThat(findings().getFirst().details())
+        .singleElement()
+        .asString()
+        .contains(
+            "may get empty disks",
+            "pgctl explain \"deleted by mistake\"",
+            "pgctl remove vm vm --group web -n shop");
+  }
+
+  @Test
+  void a_vm_on_new_disks_is_reported_with_its_old_data() {
+    replaced.add(new ReplacedDisk("vm", "root", "pvc-old", "east"));
+    assertThat(reasons()).containsExactly("NewDisks");
+    assertThat(findings().getFirst().message())
+        .isEqualTo("shop/web: 1 VM on new disks, without the data of the previous ones: vm");
+    assertThat(findings().getFirst().details())
+        .last()
+        .isEqualTo(
+            "vm: the previous data of PVC root is in the Released PersistentVolume pvc-old on east");
+    assertThat(FindingLists.blocker(findings())).isEmpty();
+  }
+
+  @Test
   void a_cut_link_is_one_finding_which_says_that_the_vms_run() {
     verdicts.put("east", "LinkDown");
     web.put("replicationHealth", "Degraded").put("syncState", "OutOfSync");
@@ -445,6 +471,7 @@ class DeploymentFindingsTest {
                 List.of(),
                 true,
                 Set.of(),
+                replaced,
                 now),
             status.findings());
     json.set("findings", ResourceJson.mapper().valueToTree(found));

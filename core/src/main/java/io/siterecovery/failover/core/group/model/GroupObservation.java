@@ -19,6 +19,7 @@ import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.Host;
+import io.siterecovery.failover.core.status.ReplacedDisk;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ProtectionGroupSpec;
@@ -67,7 +68,8 @@ public record GroupObservation(
     Selection selection,
     Optional<PlanStage> planStage,
     SnapshotObservation snapshots,
-    RoutineWork routine) {
+    RoutineWork routine,
+    List<ReplacedDisk> replacedDisks) {
 
   /** For a group without a selector, network resources or snapshots. */
   public GroupObservation(
@@ -106,7 +108,8 @@ public record GroupObservation(
         Selection.NONE,
         Optional.empty(),
         SnapshotObservation.NONE,
-        RoutineWork.NONE);
+        RoutineWork.NONE,
+        List.of());
   }
 
   /**
@@ -325,7 +328,8 @@ public record GroupObservation(
         selection,
         planStage,
         snapshots,
-        routine);
+        routine,
+        replacedDisks);
   }
 
   public GroupObservation withSnapshots(SnapshotObservation scheduled) {
@@ -358,7 +362,8 @@ public record GroupObservation(
         selection,
         planStage,
         scheduled,
-        work);
+        work,
+        replacedDisks);
   }
 
   /** Whether one of the VMs needs the object of the finding. */

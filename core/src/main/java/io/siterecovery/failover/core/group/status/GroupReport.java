@@ -401,6 +401,7 @@ public final class GroupReport {
                 site -> site.members().stream().anyMatch(vm -> availability.isBlocked(site, vm)))
             .isPresent(),
         routine.excusedReasons(),
+        observed.replacedDisks(),
         observed.now());
   }
 

@@ -1,0 +1,50 @@
+package io.siterecovery.failover.core.status;
+
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.Finding;
+import io.siterecovery.model.Finding.Subject;
+import io.siterecovery.model.UserText;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What a user has to know about the data of a VM that was deleted, or created again. */
+final class DiskFindings {
+
+  static String missingVm(GroupId group, String vm) {
+    return ("%1$s is missing. If you just create it again, it may get empty disks, so first run: pgctl explain \"deleted by mistake\"."
+            + " If you meant to delete it, run: pgctl remove vm %1$s --group %2$s -n %3$s")
+        .formatted(vm, group.name(), group.namespace());
+  }
+
+  /** It has no action, because only the VM's owner knows which data is wanted. */
+  static Optional<Finding> replaced(ReportedGroup group, List<ReplacedDisk> disks) {
+    List<String> vms = disks.stream().map(ReplacedDisk::vm).distinct().toList();
+    if (vms.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        FindingType.NEW_DISKS
+            .raise(
+                group.subject(),
+                "%s: %s on new disks, without the data of the previous ones: %s"
+                    .formatted(
+                        group.id(),
+                        UserText.count(vms.size(), "VM"),
+                        UserText.names(vms, vm -> vm)))
+            .withSubjects(vms.stream().map(vm -> Subject.vm(group.id().namespace(), vm)).toList())
+            .withDetails(
+                Stream.concat(
+                        Stream.of(
+                            "Nothing was deleted. To go back to the previous data, or to discard it, run: pgctl explain \"new disks\""),
+                        disks.stream().map(DiskFindings::described))
+                    .toList()));
+  }
+
+  private static String described(ReplacedDisk disk) {
+    return "%s: the previous data of PVC %s is in the Released PersistentVolume %s on %s"
+        .formatted(disk.vm(), disk.pvc(), disk.volume(), disk.site());
+  }
+
+  private DiskFindings() {}
+}
