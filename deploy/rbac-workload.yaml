@@ -94,6 +94,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, volumeattachments]
     verbs: [list, watch]
+  # Read before a planned failover, to check that the target's nodes have LINSTOR's CSI driver.
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes]
+    verbs: [list]
   # patch: removes DRBD's taints from target nodes (taintPolicy: Remove).
   - apiGroups: [""]
     resources: [nodes]

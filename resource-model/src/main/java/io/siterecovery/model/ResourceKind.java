@@ -92,6 +92,8 @@ public final class ResourceKind {
       new ResourceKind("storage.k8s.io", "v1", "StorageClass", "storageclasses", false);
   public static final ResourceKind VOLUME_ATTACHMENT =
       new ResourceKind("storage.k8s.io", "v1", "VolumeAttachment", "volumeattachments", false);
+  public static final ResourceKind CSI_NODE =
+      new ResourceKind("storage.k8s.io", "v1", "CSINode", "csinodes", false);
   public static final ResourceKind VOLUME_SNAPSHOT =
       snapshot("VolumeSnapshot", "volumesnapshots", true);
   public static final ResourceKind VOLUME_SNAPSHOT_CONTENT =

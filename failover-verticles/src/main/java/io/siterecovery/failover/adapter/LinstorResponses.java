@@ -21,16 +21,27 @@ final class LinstorResponses {
   /** The message has to fit into the status. */
   private static final int MAX_MESSAGE = 2_000;
 
+  private static final String NOT_LINSTOR =
+      "the response did not come from the LINSTOR REST API. Check spec.linstor in the ProtectionZone";
+
   /** The body of a successful read. */
   static JsonNode body(ServiceAnswer response) {
     if (!response.isSuccess()) {
       throw refusal(response);
     }
     if (!response.body().isContainerNode()) {
-      throw new LinstorRefusal(
-          "the response did not come from the LINSTOR REST API. Check spec.linstor in the ProtectionZone");
+      throw new LinstorRefusal(NOT_LINSTOR);
     }
     return response.body();
+  }
+
+  /** The items of a successful read of a list. */
+  static List<JsonNode> list(ServiceAnswer response) {
+    JsonNode body = body(response);
+    if (!body.isArray()) {
+      throw new LinstorRefusal(NOT_LINSTOR);
+    }
+    return body.valueStream().toList();
   }
 
   /** The outcome of a change. */

@@ -3,6 +3,7 @@ package io.siterecovery.failover.failovers;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation.Fence;
+import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.taint.Taints.Check;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
@@ -28,8 +29,10 @@ final class FailoverMemory {
   private static final Duration FENCE_RETRY_INTERVAL = Duration.ofMillis(500);
 
   final ThrottledStatusWriter statusWriter = new ThrottledStatusWriter();
+  final StalledStart stalledStart = new StalledStart();
   private FailoverStep step = FailoverStep.UNKNOWN;
   Fence fence = Fence.UNTRIED;
+  Storage storage = Storage.UNREAD;
   @Nullable Map<String, Long> topicEnds;
   @Nullable SourceInspection inspection;
   @Nullable Check affectedGroups;

@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.adapter.OwnershipStore;
+import io.siterecovery.failover.adapter.StorageReader;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -80,6 +81,7 @@ public final class Failovers implements Capability {
   private final LockLease leases;
   private final FieldManagerLookup fieldManagers;
   private final PreflightRunner preflightRunner;
+  private final StorageReader storage;
   private final StepWriter steps;
   private final FailoverEffectExecutor executor;
   private final ProgressReports progressReports;
@@ -105,7 +107,8 @@ public final class Failovers implements Capability {
     this.leases = adapters.leases();
     this.fieldManagers = adapters.fieldManagers();
     TaintRemoval taintRemoval = new TaintRemoval(runtime, views, adapters.nodeTaints(), ownerships);
-    this.preflightRunner = new PreflightRunner(services, observer, taintRemoval);
+    this.storage = new StorageReader(services.ports(), runtime);
+    this.preflightRunner = new PreflightRunner(services, observer, taintRemoval, storage);
     this.steps = new StepWriter(services, adapters);
     this.executor = new FailoverEffectExecutor(runtime, views, adapters, taintRemoval);
     this.progressReports = new ProgressReports(observer, runtime.tenant());
@@ -238,7 +241,8 @@ public final class Failovers implements Capability {
               Stream.of(
                       Stream.of(lag.extend(active).deadline().plusMillis(1)),
                       statusDue(memory, now),
-                      memory.nextFenceCheck(now).stream())
+                      memory.nextFenceCheck(now).stream(),
+                      memory.stalledStart.due().stream())
                   .flatMap(Function.identity());
           case Finished _ -> Stream.empty();
         };
@@ -258,7 +262,8 @@ public final class Failovers implements Capability {
     }
     Preflight.Observed observed = observer.preflight(stored, now);
     FailoverState next =
-        lag.evaluate(pending, extended -> preflightRunner.evaluate(extended, stored, observed));
+        lag.evaluate(
+            pending, extended -> preflightRunner.evaluate(extended, stored, observed, memory));
     if (next instanceof Pending) {
       open.awaitHeartbeats(stored.request().name());
       if (stored.request().isReprotect()) {
@@ -278,7 +283,7 @@ public final class Failovers implements Capability {
           switch (next) {
             case Pending _ -> progressReports.waiting(stored, observed);
             case Finished _ when stored.request().isDryRun() ->
-                progressReports.dryRun(stored.request(), observed, next);
+                progressReports.dryRun(stored.request(), observed, next, memory.storage);
             case Active _, Finished _ -> Progress.NONE;
           };
       // Many requests may be rejected at once, so those writes have low priority.
@@ -340,6 +345,8 @@ public final class Failovers implements Capability {
       group
           .site(state.accepted().target())
           .ifPresent(target -> catchUp.starting(target, memory, observed.now()));
+      memory.stalledStart.check(
+          storage, group, state.accepted().target(), () -> queue.enqueue(stored.request().name()));
     }
     Lag lag = catchUp.lag(stored, memory, observed.now());
     Active extended = lag.extend(state);

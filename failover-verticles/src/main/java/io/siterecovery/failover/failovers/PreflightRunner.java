@@ -3,6 +3,7 @@ package io.siterecovery.failover.failovers;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.adapter.StorageReader;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.AcceptedFailover;
@@ -11,8 +12,9 @@ import io.siterecovery.failover.core.failover.FailoverState;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.OutageRefusals;
 import io.siterecovery.failover.core.failover.Preflight;
-import io.siterecovery.failover.core.failover.Refusal;
+import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.fit.Usage;
+import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.Taints.Check;
@@ -24,10 +26,14 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Runs the preflight checks for Failovers that have not started. */
 final class PreflightRunner {
+
+  /** A dry run of an emergency failover may precede a real one, so it hardly waits. */
+  private static final Duration EMERGENCY_PATIENCE = Duration.ofMillis(500);
 
   private final Decisions decisions;
   private final FailoverObserver observer;
@@ -36,11 +42,14 @@ final class PreflightRunner {
   private final String deployment;
   private final TaintRemoval taintRemoval;
   private final TargetUsage usage;
-  private final LinstorCheck linstor;
+  private final StorageReader storage;
   private final TenantRuntime runtime;
 
   PreflightRunner(
-      DeploymentServices services, FailoverObserver observer, TaintRemoval taintRemoval) {
+      DeploymentServices services,
+      FailoverObserver observer,
+      TaintRemoval taintRemoval,
+      StorageReader storage) {
     this.decisions = services.decisions();
     this.observer = observer;
     this.views = services.views();
@@ -48,17 +57,18 @@ final class PreflightRunner {
     this.deployment = services.tenant().name();
     this.taintRemoval = taintRemoval;
     this.usage = new TargetUsage(services);
-    this.linstor = new LinstorCheck(services);
+    this.storage = storage;
     this.runtime = services.runtime();
   }
 
-  FailoverState evaluate(Pending pending, Stored stored, Preflight.Observed observed) {
+  FailoverState evaluate(
+      Pending pending, Stored stored, Preflight.Observed observed, FailoverMemory memory) {
     return closedEarly(stored, observed)
         .orElseGet(
             () ->
                 OutageRefusals.explain(
                     pending,
-                    evaluateNew(pending, stored, observed),
+                    evaluateNew(pending, stored, observed, memory),
                     stored.request(),
                     observed,
                     deployment));
@@ -79,22 +89,18 @@ final class PreflightRunner {
 
   /**
    * Evaluates a request. API servers are queried last, and only if all other checks pass: for what
-   * is in use at the target of a planned failover, for LINSTOR, and for the groups on tainted
+   * is in use at the target of a planned failover, for its storage, and for the groups on tainted
    * nodes.
    */
-  private FailoverState evaluateNew(Pending pending, Stored stored, Preflight.Observed observed) {
+  private FailoverState evaluateNew(
+      Pending pending, Stored stored, Preflight.Observed observed, FailoverMemory memory) {
     FailoverRequest request = isTooLate(stored) ? stored.request().asCancelled() : stored.request();
     Preflight.Observed current = observed;
     FailoverState next = ifNoGroupIsAffected(pending, request, current);
-    Optional<AcceptedFailover> stopping =
-        FailoverStore.planOf(next)
-            .filter(accepted -> !accepted.isEmergency() && !accepted.isRetry());
-    if (stopping.isPresent()) {
-      Future<Optional<Refusal>> storage = linstor.refusal();
-      Usage read = usage.read(stopping.get(), stored.fact());
-      Optional<Refusal> refusal = await(storage);
-      current = observer.preflight(stored, runtime.now(), read);
-      current = refusal.map(current::refusingPlanned).orElse(current);
+    Optional<Usage> read = FailoverStore.planOf(next).flatMap(accepted -> read(accepted, stored));
+    memory.storage = read.map(Usage::storage).orElse(Storage.UNREAD);
+    if (read.isPresent()) {
+      current = observer.preflight(stored, runtime.now(), read.get());
       next = ifNoGroupIsAffected(pending, request, current);
     }
     Optional<AcceptedFailover> accepted = FailoverStore.planOf(next);
@@ -106,6 +112,29 @@ final class PreflightRunner {
             current.withTaintCheck(
                 taintRemoval.findAffectedGroups(
                     accepted.get().group(), accepted.get().target(), current.taints().blocking())));
+  }
+
+  /** An emergency failover reads nothing, and neither does its dry run once the source is lost. */
+  private Optional<Usage> read(AcceptedFailover accepted, Stored stored) {
+    if (accepted.isRetry()) {
+      return Optional.empty();
+    }
+    if (accepted.isEmergency()) {
+      return stored.request().isDryRun() && views.known(accepted.source())
+          ? Optional.of(Usage.UNREAD.withStorage(await(storage(accepted, EMERGENCY_PATIENCE))))
+          : Optional.empty();
+    }
+    Future<Storage> disks = storage(accepted, StorageReader.TIMEOUT);
+    return Optional.of(usage.read(accepted, stored.fact()).withStorage(await(disks)));
+  }
+
+  private Future<Storage> storage(AcceptedFailover accepted, Duration patience) {
+    GroupFit group = new GroupFit(observer.group(accepted.group(), runtime.now()));
+    return storage.read(
+        group.volumes(accepted.target()),
+        Optional.of(accepted.source()),
+        accepted.target(),
+        patience);
   }
 
   private FailoverState ifNoGroupIsAffected(

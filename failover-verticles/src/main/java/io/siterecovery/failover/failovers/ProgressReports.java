@@ -12,8 +12,10 @@ import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.VmProgress;
+import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.status.DivergedVms;
+import io.siterecovery.failover.core.group.status.DryRunCautions;
 import io.siterecovery.failover.core.group.status.DryRunForecast;
 import io.siterecovery.failover.core.loss.LossEstimate;
 import io.siterecovery.failover.core.ownership.Owner;
@@ -70,7 +72,7 @@ record ProgressReports(FailoverObserver observer, String tenant) {
         group.ownership().flatMap(o -> o.ownership().closedBy(state.accepted().uid())).orElse(null),
         fenceReason(memory.fence),
         stays ? null : loss(state, next, group),
-        stays ? blocking(state, observed) : "",
+        stays ? blocking(state, observed) + memory.stalledStart.hint() : "",
         memory.forcingClient,
         null,
         null,
@@ -89,7 +91,8 @@ record ProgressReports(FailoverObserver observer, String tenant) {
   }
 
   /** The expected result of a dry run, also of one that is refused. */
-  Progress dryRun(FailoverRequest request, Preflight.Observed observed, FailoverState result) {
+  Progress dryRun(
+      FailoverRequest request, Preflight.Observed observed, FailoverState result, Storage storage) {
     if (request.isReprotect() || !(observed.subject() instanceof Preflight.Subject.Known known)) {
       return Progress.NONE;
     }
@@ -98,7 +101,8 @@ record ProgressReports(FailoverObserver observer, String tenant) {
         .map(
             forecast ->
                 Progress.forecast(
-                    forecast.members(),
+                    new DryRunCautions(group, observed.target().orElseThrow(), storage)
+                        .addTo(forecast.members()),
                     forecast
                         .widestPlan()
                         .filter(accepted -> !accepted.isRetry())

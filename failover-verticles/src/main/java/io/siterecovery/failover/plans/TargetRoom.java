@@ -3,8 +3,10 @@ package io.siterecovery.failover.plans;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.failover.adapter.SiteUsage;
+import io.siterecovery.failover.adapter.StorageReader;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.fit.Demand;
+import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -13,7 +15,11 @@ import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.platform.KubernetesFailure;
+import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Reads a run's target, and what the run's VMs need of it. */
 record TargetRoom(DeploymentServices services, Run run) {
@@ -50,7 +56,25 @@ record TargetRoom(DeploymentServices services, Run run) {
             run.isTest()
                 ? List.of()
                 : run.groups().stream().map(GroupId::namespace).distinct().toList());
-    return await(pods).withQuotas(await(quotas));
+    var storage = storage();
+    return await(pods).withQuotas(await(quotas)).withStorage(await(storage));
+  }
+
+  /**
+   * A planned run stops its stages in turn, so the last one's own preflight would come too late.
+   */
+  private Future<Storage> storage() {
+    Map<String, List<Storage.Volume>> volumes = new TreeMap<>();
+    if (!run.isEmergency() && !run.isTest()) {
+      run.groups().forEach(group -> volumes.putAll(fit(group).volumes(run.target())));
+    }
+    return new StorageReader(services.ports(), services.runtime())
+        .read(volumes, Optional.of(run.source()), run.target(), StorageReader.TIMEOUT);
+  }
+
+  private GroupFit fit(GroupId group) {
+    return new GroupFit(
+        services.views().observe(group, services.runtime().instanceId(), services.runtime().now()));
   }
 
   private Room room(Usage usage) {
@@ -63,12 +87,7 @@ record TargetRoom(DeploymentServices services, Run run) {
   private List<Demand> demands(RecoveryPlanSpec.Stage stage) {
     return stage.namedGroups().stream()
         .map(group -> new GroupId(group.namespace(), group.name()))
-        .map(
-            group ->
-                services
-                    .views()
-                    .observe(group, services.runtime().instanceId(), services.runtime().now()))
-        .map(GroupFit::new)
+        .map(this::fit)
         .flatMap(
             group ->
                 (run.isTest() ? group.all(run.target()) : group.starting(run.target())).stream())

@@ -42,6 +42,7 @@ final class ClusterView implements AutoCloseable {
 
   private static final String VM = "vm ";
   private static final String NODE = "node ";
+  private static final String CLAIM = "claim ";
   private static final String VOLUME = "volume ";
 
   final InformerCache<GenericKubernetesResource> vms;
@@ -140,6 +141,10 @@ final class ClusterView implements AutoCloseable {
     return pods.tagged(VM + new VmKey(namespace, vm));
   }
 
+  List<Pod> launcherPodsUsing(String namespace, String claim) {
+    return pods.tagged(CLAIM + namespace + "/" + claim);
+  }
+
   List<Pod> launcherPodsOn(String node) {
     return pods.tagged(NODE + node);
   }
@@ -154,9 +159,18 @@ final class ClusterView implements AutoCloseable {
 
   private static List<String> tags(Pod pod) {
     String vm = pod.getMetadata().getLabels().getOrDefault(KubeVirt.VM_LABEL, "");
-    return List.of(
-        VM + new VmKey(pod.getMetadata().getNamespace(), vm),
-        NODE + (pod.getSpec() == null ? "" : pod.getSpec().getNodeName()));
+    String namespace = pod.getMetadata().getNamespace();
+    Stream<String> claims =
+        Stream.ofNullable(pod.getSpec())
+            .flatMap(spec -> spec.getVolumes().stream())
+            .flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
+            .map(source -> CLAIM + namespace + "/" + source.getClaimName());
+    return Stream.concat(
+            claims,
+            Stream.of(
+                VM + new VmKey(namespace, vm),
+                NODE + (pod.getSpec() == null ? "" : pod.getSpec().getNodeName())))
+        .toList();
   }
 
   private static List<String> tags(VolumeAttachment attachment) {

@@ -66,11 +66,12 @@ public final class LinstorHttps implements AutoCloseable {
 
   private ProxiedService.Response respond(HttpServerRequest request, Buffer body)
       throws JsonProcessingException {
+    List<String> path = List.of(URI.create(request.uri()).getPath().substring(1).split("/", -1));
     return controller.respond(
         new ProxiedService.Request(
             request.method().name(),
-            List.of(URI.create(request.uri()).getPath().substring(1).split("/", -1)),
-            request.params().getAll(controller.parameter()),
+            path,
+            request.params().getAll(controller.parameter(path)),
             JSON.readTree(body.toString())));
   }
 

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -69,6 +70,7 @@ public final class LinstorRest implements ProxiedService {
   private final Map<String, String> firstNodes = new TreeMap<>();
 
   private final AtomicReference<InjectedFault> fault = new AtomicReference<>(InjectedFault.NONE);
+  private final Set<String> forgotten = ConcurrentHashMap.newKeySet();
   private final WritePauses pauses = new WritePauses();
   private volatile LinstorCallListener callListener = (_, _) -> {};
   private volatile Predicate<String> hanging = _ -> false;
@@ -117,6 +119,19 @@ public final class LinstorRest implements ProxiedService {
     drbd.setController(true);
   }
 
+  /** Loses a resource, as the restore of an old database does. DRBD keeps running it. */
+  public void forget(String resource) {
+    forgotten.add(resource);
+  }
+
+  public void remember(String resource) {
+    forgotten.remove(resource);
+  }
+
+  boolean hasForgotten(String resource) {
+    return forgotten.contains(resource);
+  }
+
   /** Of production's disks and of copies. */
   public WritePauses pauses() {
     return pauses;
@@ -162,6 +177,11 @@ public final class LinstorRest implements ProxiedService {
     return drbd.hasController() ? response : LOST;
   }
 
+  @Override
+  public String parameter(List<String> path) {
+    return path.getLast().equals("resource-definitions") ? "resource_definitions" : "resources";
+  }
+
   private Response carryOut(Request request, List<String> path) {
     return switch (path.getFirst()) {
       case "nodes" ->
@@ -201,7 +221,9 @@ public final class LinstorRest implements ProxiedService {
     switch (what) {
       case "resources" ->
           (resources.isEmpty() ? drbd.resources().names() : resources)
-              .forEach(resource -> addReplicas(all, resource));
+              .stream()
+                  .filter(resource -> !hasForgotten(resource))
+                  .forEach(resource -> addReplicas(all, resource));
       case "storage-pools" -> {
         for (String node : drbd.nodes()) {
           all.addObject()
@@ -244,6 +266,12 @@ public final class LinstorRest implements ProxiedService {
   }
 
   private Response definition(Request request, List<String> path) {
+    if (path.size() == 1 && request.method().equals("GET")) {
+      ArrayNode known = JSON.arrayNode();
+      (request.query().isEmpty() ? drbd.resources().names() : request.query())
+          .stream().filter(this::exists).forEach(name -> known.add(described(name)));
+      return new Response(200, known);
+    }
     if (path.size() == 1) {
       JsonNode requested = request.body().path("resource_definition");
       String name = requested.path("name").asText();
@@ -299,7 +327,8 @@ public final class LinstorRest implements ProxiedService {
   }
 
   private synchronized boolean exists(String resource) {
-    return definitions.containsKey(resource) || drbd.resources().exists(resource);
+    return !hasForgotten(resource)
+        && (definitions.containsKey(resource) || drbd.resources().exists(resource));
   }
 
   private synchronized ObjectNode described(String resource) {

@@ -70,6 +70,7 @@ final class VmPlayer implements WorkQueue.Work {
       VolumeBinder binder,
       VmProblems problems,
       GuestConsoles consoles,
+      LinstorCsi csi,
       Later later) {
     this.api = api;
     this.view = view;
@@ -78,7 +79,7 @@ final class VmPlayer implements WorkQueue.Work {
     this.picker = new NodePicker(view, drbd, machines);
     this.binder = binder;
     this.hosts = new DeadHosts(view, drbd);
-    this.attacher = new VolumeAttacher(api, view, drbd, hosts, consoles);
+    this.attacher = new VolumeAttacher(api, view, drbd, hosts, consoles, csi);
     this.launcher = new PodLauncher(api, view, hosts);
     this.problems = problems;
     this.instances = new VmInstances(api, view);

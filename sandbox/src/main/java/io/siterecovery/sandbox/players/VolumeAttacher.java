@@ -30,6 +30,7 @@ final class VolumeAttacher {
   private final ClusterApi api;
   private final ClusterView view;
   private final DrbdHosts drbd;
+  private final LinstorCsi csi;
   private final DeadHosts hosts;
   private final GuestConsoles consoles;
 
@@ -40,7 +41,13 @@ final class VolumeAttacher {
   private final Map<VmKey, Set<Opened>> opened = new ConcurrentHashMap<>();
 
   VolumeAttacher(
-      ClusterApi api, ClusterView view, DrbdHosts drbd, DeadHosts hosts, GuestConsoles consoles) {
+      ClusterApi api,
+      ClusterView view,
+      DrbdHosts drbd,
+      DeadHosts hosts,
+      GuestConsoles consoles,
+      LinstorCsi csi) {
+    this.csi = csi;
     this.consoles = consoles;
     this.api = api;
     this.view = view;
@@ -65,6 +72,10 @@ final class VolumeAttacher {
         return Optional.of(
             "Multi-Attach error for volume \"%s\": Volume is already exclusively attached to one node and can't be attached to another"
                 .formatted(disk.volume().getMetadata().getName()));
+      }
+      Optional<String> refusal = there.isEmpty() ? csi.refusal(disk, node) : Optional.empty();
+      if (refusal.isPresent()) {
+        return refusal;
       }
       if (needsMissingController(disk, node)) {
         return Optional.of(
@@ -232,7 +243,10 @@ final class VolumeAttacher {
     List<VolumeAttachment> left =
         attachments.stream()
             .filter(a -> !hosts.keep(a))
-            .filter(a -> drbd.hasController() || !Disk.LINSTOR.equals(a.getSpec().getAttacher()))
+            .filter(
+                a ->
+                    (drbd.hasController() && csi.hasController())
+                        || !Disk.LINSTOR.equals(a.getSpec().getAttacher()))
             .toList();
     var calls = new ArrayList<CompletableFuture<Boolean>>();
     for (VolumeAttachment attachment : left) {

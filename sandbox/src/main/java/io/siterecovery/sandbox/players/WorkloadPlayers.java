@@ -65,6 +65,7 @@ public final class WorkloadPlayers implements AutoCloseable {
   private final WorkQueue endpoints;
   private final WorkQueue fills;
   private final GuestConsoles consoles;
+  private final LinstorCsi csi;
   private final JobPlayer jobPlayer;
   private final QuorumTaints taints;
   private final DrbdHosts.Listener hardware = new Hardware();
@@ -86,8 +87,10 @@ public final class WorkloadPlayers implements AutoCloseable {
     var binder = new VolumeBinder(api, view);
     var problems = new VmProblems(api, this::status);
     consoles = new GuestConsoles(drbd);
+    csi = new LinstorCsi(api, view);
     vmPlayer =
-        new VmPlayer(api, view, drbd, delays, machines, binder, problems, consoles, this::later);
+        new VmPlayer(
+            api, view, drbd, delays, machines, binder, problems, consoles, csi, this::later);
     fills =
         new WorkQueue(
             "fills",
@@ -154,6 +157,18 @@ public final class WorkloadPlayers implements AutoCloseable {
       throw new IllegalStateException("interrupted while installing the snapshot API", e);
     }
     snapshots = Optional.of(new VmSnapshotPlayer(api, view, linstor, timer));
+  }
+
+  /** Installs LINSTOR's CSI driver. From then on, its volumes are attached only while it works. */
+  public void installCsiDriver(LinstorRest linstor) {
+    try {
+      csi.install(linstor, machines);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while installing the CSI driver", e);
+    }
   }
 
   /** Takes virt-api down for a time from now, as after a power cut. Zero ends an outage. */
@@ -311,6 +326,10 @@ public final class WorkloadPlayers implements AutoCloseable {
 
     @Override
     public void otherPod(Pod pod) {
+      if (LinstorCsi.isOfDriver(pod)) {
+        enqueueWaiting();
+        view.attachments.all().forEach(WorkloadPlayers.this::attachment);
+      }
       fills.add(pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName());
     }
 

@@ -245,6 +245,9 @@ final class World {
     }
     if (linstor != null) {
       started.serveSnapshots(linstor);
+      if (clusters instanceof EmbeddedClusters) {
+        started.installCsiDriver(linstor);
+      }
     }
   }
 

@@ -81,6 +81,9 @@ final class PermissionCheck {
     if (denied.stream().anyMatch(PermissionCheck::isForSchedules)) {
       return "scheduled snapshots cannot be taken";
     }
+    if (denied.stream().anyMatch(PermissionCheck::isForCsiNodes)) {
+      return "a planned failover cannot check that the target's nodes have registered LINSTOR's CSI driver";
+    }
     if (denied.stream().allMatch(PermissionCheck::isForStartRequests)) {
       return "VMs with runStrategy: Manual are temporarily set to Always in order to start them";
     }
@@ -150,6 +153,10 @@ final class PermissionCheck {
     return right.resource().equals(ResourceKind.VM_SNAPSHOT.plural());
   }
 
+  private static boolean isForCsiNodes(RequiredPermission right) {
+    return right.resource().equals(ResourceKind.CSI_NODE.plural());
+  }
+
   private static boolean isForLimits(RequiredPermission right) {
     return right.resource().equals("resourcequotas") || right.resource().equals("limitranges");
   }
@@ -169,6 +176,7 @@ final class PermissionCheck {
         || isForMigrations(right)
         || isForExemptions(right)
         || isForSchedules(right)
+        || isForCsiNodes(right)
         || isForLimits(right);
   }
 

@@ -64,22 +64,6 @@ public record ObservedGroup(
         List.of());
   }
 
-  ObservedGroup refusing(Refusal why) {
-    return new ObservedGroup(
-        ownership,
-        failure,
-        health,
-        missingAtTarget,
-        sides,
-        replication,
-        syncing,
-        Optional.of(why),
-        frozen,
-        remarks,
-        stuck,
-        obstacles);
-  }
-
   /**
    * @param reason what is wrong or unknown; empty if healthy
    * @param resync the remaining part of a running resync

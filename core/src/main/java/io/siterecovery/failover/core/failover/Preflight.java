@@ -111,23 +111,6 @@ public final class Preflight {
           false);
     }
 
-    /** The same, with a reason to refuse a planned failover whatever the state of the VMs. */
-    public Observed refusingPlanned(Refusal why) {
-      return new Observed(
-          now,
-          allClustersListed,
-          subject instanceof Subject.Known(var group, var all, var parts)
-              ? new Subject.Known(group, all.refusing(why), vms -> parts.of(vms).refusing(why))
-              : subject,
-          target,
-          clusters,
-          taints,
-          limits,
-          queueReason,
-          lockReleasePending,
-          lockYields);
-    }
-
     /** The same, with the groups that removing the taints would affect. */
     public Observed withTaintCheck(Optional<Check> result) {
       return new Observed(

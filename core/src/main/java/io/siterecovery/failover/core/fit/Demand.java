@@ -44,7 +44,7 @@ public record Demand(
     ALL;
 
     boolean covers(Obstacle.Cause cause) {
-      return this == ALL || (this == CAPACITY && cause.isEstimate());
+      return (this == ALL && !cause.stopsGroup()) || (this == CAPACITY && cause.isEstimate());
     }
   }
 

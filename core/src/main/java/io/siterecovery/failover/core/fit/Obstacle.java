@@ -24,6 +24,13 @@ public record Obstacle(String namespace, String vm, Cause cause, String detail) 
 
   /** In the order in which a user has to deal with them. */
   public enum Cause {
+    LINSTOR_DOWN,
+    /** LINSTOR has lost the record of a disk, so the VM could not start again anywhere. */
+    UNKNOWN_RESOURCE,
+    CSI_CONTROLLER,
+    /** Nodes that the VM would start on lack the CSI driver or LINSTOR's satellite. */
+    STORAGE_NODE,
+    SHARED_DISK,
     /** No node has the labels, devices or CPU, or each has a taint that is not tolerated. */
     REQUIREMENTS,
     /** The node to which the VM's replicas tie it is gone or unsuitable. */
@@ -36,6 +43,16 @@ public record Obstacle(String namespace, String vm, Cause cause, String detail) 
     NOT_READY,
     /** KubeVirt creates a new VMI only after the previous one is gone. */
     VMI_TERMINATING;
+
+    /** Whether {@link AttachCheck} finds it. */
+    public boolean isOfStorage() {
+      return stopsGroup() || this == CSI_CONTROLLER || this == STORAGE_NODE || this == SHARED_DISK;
+    }
+
+    /** Whether a stopped VM could not even return, so that no override may stop any VM. */
+    boolean stopsGroup() {
+      return this == LINSTOR_DOWN || this == UNKNOWN_RESOURCE;
+    }
 
     /** Whether it rests on the expected size of pods, which may be wrong. */
     public boolean isEstimate() {
@@ -75,6 +92,18 @@ public record Obstacle(String namespace, String vm, Cause cause, String detail) 
         ". If the estimate is wrong, annotate the ProtectionGroup with %s=capacity"
             .formatted(ApiGroups.IGNORE_OBSTACLES);
     return switch (firstCause(all)) {
+      case LINSTOR_DOWN ->
+          "restore the pod of the LINSTOR controller. If the controller has moved, set spec.linstor in the ProtectionZone";
+      case UNKNOWN_RESOURCE ->
+          "do not stop a VM that still runs on such a disk, and restore LINSTOR's database from a dump that has the resource. To see what it has, run: linstor resource-definition list";
+      case CSI_CONTROLLER ->
+          "repair the CSI controller, which must reach LINSTOR and support its version. To find its pods, run at that site: kubectl get pods -A -l "
+              + CsiDriver.CONTROLLER_PODS;
+      case STORAGE_NODE ->
+          "repair or cordon these nodes. To find their pods, run at that site: kubectl get pods -A -o wide -l 'app.kubernetes.io/component in (linstor-csi-node,linstor-satellite)'";
+      case SHARED_DISK ->
+          "remove the disk from all VMs but one, or add %s to the driver's arguments in the CSI controller of both sites. Versions before 1.11 need no flag and reject it; for those, annotate the ProtectionGroup with %s=all"
+              .formatted(CsiDriver.SHARING_FLAG, ApiGroups.IGNORE_OBSTACLES);
       case REQUIREMENTS, ANTI_AFFINITY ->
           "change a node there to meet the VM's requirements, or relax them";
       case REPLICA_NODE ->

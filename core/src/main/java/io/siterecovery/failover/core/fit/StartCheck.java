@@ -20,11 +20,17 @@ import java.util.stream.Stream;
  * @param ignored obstacles that a user has overridden
  * @param suspend the VMs to stop, which are only as many as make room for another VM
  * @param unknown what could not be checked. It is never an obstacle
+ * @param storageRemarks what is unknown or in doubt about attaching the disks
  */
 public record StartCheck(
-    List<Obstacle> obstacles, List<Obstacle> ignored, List<String> suspend, List<String> unknown) {
+    List<Obstacle> obstacles,
+    List<Obstacle> ignored,
+    List<String> suspend,
+    List<String> unknown,
+    List<String> storageRemarks) {
 
-  public static final StartCheck CLEAR = new StartCheck(List.of(), List.of(), List.of(), List.of());
+  public static final StartCheck CLEAR =
+      new StartCheck(List.of(), List.of(), List.of(), List.of(), List.of());
 
   /** VMs with few nodes to choose from go first, so that others do not take their room. */
   private static final Comparator<NodeRules> HARDEST_FIRST =
@@ -37,6 +43,7 @@ public record StartCheck(
    */
   public static StartCheck of(Nodes nodes, Usage usage, List<List<Demand>> stages) {
     Capacity capacity = new Capacity(nodes, usage);
+    AttachCheck attach = new AttachCheck(nodes, usage.storage());
     AntiAffinity antiAffinity = new AntiAffinity(nodes);
     Map<String, List<Demand>> byNamespace = new TreeMap<>();
     Map<String, Demand.Ignored> ignored = new HashMap<>();
@@ -46,6 +53,7 @@ public record StartCheck(
         Demand demand = vm.demand();
         ignored.put(demand.qualifiedName(), demand.ignored());
         byNamespace.computeIfAbsent(demand.namespace(), _ -> new ArrayList<>()).add(demand);
+        found.addAll(attach.obstacles(demand, vm.available()));
         if (!nodes.byName().isEmpty()) {
           vm.obstacle()
               .or(() -> antiAffinity.place(vm))
@@ -68,7 +76,8 @@ public record StartCheck(
         found.stream().filter(overridden.negate()).toList(),
         found.stream().filter(overridden).toList(),
         capacity.suspended(),
-        unknown);
+        unknown,
+        attach.remarks());
   }
 
   /** A VM that already has a node is part of the usage. */
@@ -126,10 +135,11 @@ public record StartCheck(
    */
   public StartCheck narrowedTo(Predicate<String> vm) {
     return new StartCheck(
-        obstacles.stream().filter(one -> vm.test(one.vm())).toList(),
+        obstacles.stream().filter(one -> vm.test(one.vm()) || one.cause().stopsGroup()).toList(),
         ignored.stream().filter(one -> vm.test(one.vm())).toList(),
         suspend,
-        unknown);
+        unknown,
+        storageRemarks);
   }
 
   /** Adds obstacles that do not depend on the nodes. */
@@ -137,7 +147,7 @@ public record StartCheck(
     List<Obstacle> blocking = new ArrayList<>(obstacles);
     List<Obstacle> overridden = new ArrayList<>(ignored);
     more.forEach(one -> (override.covers(one.cause()) ? overridden : blocking).add(one));
-    return new StartCheck(blocking, overridden, suspend, unknown);
+    return new StartCheck(blocking, overridden, suspend, unknown, storageRemarks);
   }
 
   /** What a user should know of a check that refuses nothing. */
@@ -147,6 +157,7 @@ public record StartCheck(
         .forEach(line -> remarks.add("ignored on %s: %s".formatted(site, line)));
     unknown.forEach(
         why -> remarks.add("the capacity of %s was checked only in part: %s".formatted(site, why)));
+    storageRemarks.forEach(remark -> remarks.add("on %s, %s".formatted(site, remark)));
     return remarks;
   }
 }

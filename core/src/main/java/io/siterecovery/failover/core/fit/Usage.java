@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is already in use at a site. Whatever was not read counts as free, so that a missing fact
- * never becomes an obstacle.
+ * What is already in use at a site, and the state of its storage. Whatever was not read counts as
+ * free, so that a missing fact never becomes an obstacle.
  *
  * @param requested by node, the requests of its pods
  * @param vms the VMs that have a pod on a node, by {@code <namespace>/<name>}
@@ -18,23 +18,37 @@ public record Usage(
     Map<String, Pod> vms,
     List<String> suspendable,
     Map<String, RemainingQuota> quotas,
-    List<String> unknown) {
+    List<String> unknown,
+    Storage storage) {
 
   public static final Usage UNREAD = new Usage(Map.of(), Map.of(), List.of(), Map.of(), List.of());
+
+  public Usage(
+      Map<String, Map<String, Long>> requested,
+      Map<String, Pod> vms,
+      List<String> suspendable,
+      Map<String, RemainingQuota> quotas,
+      List<String> unknown) {
+    this(requested, vms, suspendable, quotas, unknown, Storage.UNREAD);
+  }
 
   /** The launcher pod of a VM. */
   public record Pod(String node, Map<String, Long> requests) {}
 
   public Usage withQuotas(Map<String, RemainingQuota> read) {
-    return new Usage(requested, vms, suspendable, read, unknown);
+    return new Usage(requested, vms, suspendable, read, unknown, storage);
+  }
+
+  public Usage withStorage(Storage read) {
+    return new Usage(requested, vms, suspendable, quotas, unknown, read);
   }
 
   public Usage withSuspendable(List<String> offered) {
-    return new Usage(requested, vms, offered, quotas, unknown);
+    return new Usage(requested, vms, offered, quotas, unknown, storage);
   }
 
   /** The same without what is known of pods. */
   public Usage withoutPods(String why) {
-    return new Usage(Map.of(), Map.of(), List.of(), quotas, List.of(why));
+    return new Usage(Map.of(), Map.of(), List.of(), quotas, List.of(why), storage);
   }
 }

@@ -95,13 +95,6 @@ final class ReadinessMessages {
                       c.degraded() ? "Degraded" : "Unknown"),
                   c.group())
               .details(c.replication());
-      case ReadinessCause.LinstorDown c ->
-          Message.of(
-                  Reason.LINSTOR_UNAVAILABLE,
-                  "the LINSTOR controller is down, so the target could not attach any disk; nothing was changed")
-              .next(
-                  "restore its pod in the namespace %s of the cluster %s, then %s. If the controller has moved, set spec.linstor in the ProtectionZone",
-                  c.namespace(), c.cluster(), Message.RETRY);
       case ReadinessCause.SnapshotRunning c ->
           Message.of(
                   Reason.SNAPSHOT_RUNNING,
@@ -184,6 +177,8 @@ final class ReadinessMessages {
 
   private static Reason reason(ReadinessCause.CannotStart cause) {
     return switch (cause.first()) {
+      case LINSTOR_DOWN -> Reason.LINSTOR_UNAVAILABLE;
+      case UNKNOWN_RESOURCE, CSI_CONTROLLER, STORAGE_NODE, SHARED_DISK -> Reason.CANNOT_ATTACH;
       case CAPACITY, QUOTA -> Reason.INSUFFICIENT_CAPACITY;
       case VMI_TERMINATING -> Reason.VMI_TERMINATING;
       case REQUIREMENTS, REPLICA_NODE, ANTI_AFFINITY, CORDONED, NOT_READY -> Reason.NO_FIT_NODE;

@@ -74,9 +74,6 @@ public sealed interface ReadinessCause extends Cause {
   record ReplicationNotHealthy(GroupId group, boolean degraded, List<String> replication)
       implements ReadinessCause {}
 
-  /** The Service of LINSTOR's controller, in this cluster and namespace, has no ready pod. */
-  record LinstorDown(String cluster, String namespace) implements ReadinessCause {}
-
   record SnapshotRunning(GroupId group, ClusterId source, List<String> operations)
       implements ReadinessCause {}
 

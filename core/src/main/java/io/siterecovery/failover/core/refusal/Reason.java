@@ -12,6 +12,7 @@ public enum Reason {
   APPROVAL_NEEDED("ApprovalNeeded"),
   BETWEEN_SITES("BetweenSites"),
   CANCELLED("Cancelled"),
+  CANNOT_ATTACH("CannotAttach"),
   CONFIRMATION_NEEDED("ConfirmationNeeded"),
   CREDENTIAL_REJECTED("CredentialRejected"),
   DATA_NOT_PROVEN("DataNotProven"),

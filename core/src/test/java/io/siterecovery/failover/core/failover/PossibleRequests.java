@@ -16,7 +16,9 @@ import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
+import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.replication.AgentActions;
@@ -54,7 +56,16 @@ final class PossibleRequests {
       List.of(
           new Refusal("NotTakenOn", "x"),
           new Refusal("Contested", "x"),
-          new Refusal(new ReadinessCause.LinstorDown("quorum", "piraeus-datastore")));
+          new Refusal("SplitBrainSuspected", "x"),
+          unattachable(Obstacle.Cause.LINSTOR_DOWN),
+          unattachable(Obstacle.Cause.SHARED_DISK));
+
+  /** These obstacles are read only for a request, so they cannot end a failover that has begun. */
+  private static Refusal unattachable(Obstacle.Cause cause) {
+    return new Refusal(
+        new ReadinessCause.CannotStart(
+            new GroupId("a", "b"), new ClusterId("x"), cause, "x", List.of()));
+  }
 
   private static final DrbdCommand DEMOTE =
       new DrbdCommand(

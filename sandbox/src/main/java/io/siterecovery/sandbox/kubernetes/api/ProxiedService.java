@@ -32,7 +32,7 @@ public interface ProxiedService {
   }
 
   /** The parameter that {@link Request#query} has the values of. */
-  default String parameter() {
+  default String parameter(List<String> path) {
     return "resources";
   }
 }

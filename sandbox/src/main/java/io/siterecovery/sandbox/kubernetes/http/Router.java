@@ -72,7 +72,7 @@ final class Router {
             new ProxiedService.Request(
                 request.method(),
                 path,
-                request.query().getAll(service.parameter()),
+                request.query().getAll(service.parameter(path)),
                 empty ? MissingNode.getInstance() : Bodies.json(request)));
     return response.body().isTextual()
         ? Reply.text(response.code(), response.body().asText())

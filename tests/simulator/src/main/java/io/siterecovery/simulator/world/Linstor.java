@@ -81,15 +81,29 @@ public final class Linstor {
         parts.length == 1
             ? List.of()
             : Arrays.stream(parts[1].split("&", -1))
-                .map(word -> word.replace("resources=", ""))
+                .map(word -> word.substring(word.indexOf('=') + 1))
                 .toList();
     JsonNode body = request.body() == null ? JSON.objectNode() : request.body();
     switch (path.getFirst()) {
       case "nodes" -> then.accept(new ServiceAnswer(200, nodes()));
       case "view" -> then.accept(new ServiceAnswer(200, view(path.get(1), wanted)));
       case "actions" -> takeSnapshots(body.path("snapshots"), then);
-      default -> then.accept(definition(request.method(), path, body));
+      default ->
+          then.accept(
+              path.size() == 1 && request.method().equals("GET")
+                  ? definitions(wanted)
+                  : definition(request.method(), path, body));
     }
+  }
+
+  private ServiceAnswer definitions(List<String> wanted) {
+    ArrayNode known = JSON.arrayNode();
+    wanted.stream().filter(this::exists).forEach(name -> known.addObject().put("name", name));
+    return new ServiceAnswer(200, known);
+  }
+
+  private boolean exists(String name) {
+    return copies.containsKey(name) || world.resources().containsKey(name);
   }
 
   private ArrayNode nodes() {
@@ -197,7 +211,7 @@ public final class Linstor {
       return done();
     }
     String name = path.get(1);
-    boolean exists = copies.containsKey(name) || world.resources().containsKey(name);
+    boolean exists = exists(name);
     if (path.size() == 2) {
       return switch (method) {
         case "GET" -> exists ? new ServiceAnswer(200, JSON.objectNode()) : unknown();

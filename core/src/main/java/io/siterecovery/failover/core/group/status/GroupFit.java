@@ -1,10 +1,15 @@
 package io.siterecovery.failover.core.group.status;
 
+import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.definition.SyncResult;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.fit.AttachCheck;
+import io.siterecovery.failover.core.fit.CsiDriver;
 import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Demand.Ignored;
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.StartCheck;
+import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -14,12 +19,15 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.power.IdleVms;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
+import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.model.ApiGroups;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,6 +69,59 @@ public record GroupFit(GroupObservation observed) {
     return demands(
         target,
         startsAt(target).and(vm -> vm.launchers().stream().allMatch(pod -> pod.node() == null)));
+  }
+
+  /** The LINSTOR volumes of the VMs that a failover starts at a site, as in {@link Storage}. */
+  public Map<String, List<Storage.Volume>> volumes(ClusterId target) {
+    Map<String, List<Storage.Volume>> byVm = new TreeMap<>();
+    observed.site(target).stream()
+        .flatMap(site -> site.members().stream())
+        .filter(vm -> vm.power() != Power.UP)
+        .filter(startsAt(target))
+        .forEach(
+            vm ->
+                byVm.put(
+                    observed.group().namespace() + "/" + vm.name(),
+                    vm.disks().stream().flatMap(disk -> volume(disk, target).stream()).toList()));
+    byVm.values().removeIf(List::isEmpty);
+    return byVm;
+  }
+
+  private Optional<Storage.Volume> volume(Member.Disk disk, ClusterId site) {
+
+    return disk.pv()
+        .filter(pv -> CsiDriver.NAME.equals(pv.driver()))
+        .map(PersistentVolumeFact::volumeHandle)
+        .map(VolumeHandle::of)
+        .filter(VolumeHandle::isLinstorName)
+        .map(
+            handle ->
+                new Storage.Volume(
+                    observed.group().namespace(),
+                    disk.claim(),
+                    handle.resource(),
+                    observed.replication().reportsOf(handle.resource(), site).stream()
+                        .filter(report -> report.disk(handle.number()).isPresent())
+                        .map(NodeReport::node)
+                        .collect(Collectors.toSet())));
+  }
+
+  /** Why VMs that were told to start do not get their disks on the nodes of their pods. */
+  public List<Obstacle> unattached(ClusterId target, Storage storage) {
+    Site site = observed.site(target).orElseThrow();
+    AttachCheck check = new AttachCheck(site.nodes(), storage);
+    return site.members().stream()
+        .flatMap(
+            vm ->
+                vm.demand().stream()
+                    .flatMap(demand -> check.obstacles(demand, nodesOfPods(vm)).stream()))
+        .toList();
+  }
+
+  private static Set<String> nodesOfPods(Member vm) {
+    return vm.launchers().stream()
+        .flatMap(pod -> Stream.ofNullable(pod.node()))
+        .collect(Collectors.toSet());
   }
 
   private Predicate<Member> startsAt(ClusterId target) {
