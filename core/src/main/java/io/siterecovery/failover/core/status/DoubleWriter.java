@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record DoubleWriter(String vm, Optional<ClusterId> stoppingAt, Optional<ClusterId> standby) {
 
-  String nextStep(String namespace) {
+  public String nextStep(String namespace) {
     return stoppingAt
         .map(site -> "%s is being stopped on %s".formatted(vm, site))
         .orElseGet(

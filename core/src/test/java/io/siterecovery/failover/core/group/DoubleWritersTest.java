@@ -8,11 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.ExcessMembers;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.PendingMembers;
 import io.siterecovery.failover.core.group.model.UnjoinedVms;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus;
@@ -136,6 +138,32 @@ class DoubleWritersTest extends GroupScene {
     assertThat(finding()).isEmpty();
   }
 
+  @Test
+  void a_planned_failover_is_refused_until_one_guest_has_stopped() {
+    assertThat(preflightInput(false).refused().orElseThrow().message())
+        .startsWith("VMs are running at both sites on the same disk")
+        .contains("Next: Stop vm on cluster2 now");
+    assertThat(preflightInput(true).refused()).as("an emergency").isEmpty();
+
+    second.role = Role.SECONDARY;
+    assertThat(preflightInput(false).refused()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_dry_run_names_a_vm_that_has_not_joined(boolean emergency) {
+    second.role = Role.SECONDARY;
+
+    assertThat(preflightInput(emergency).remarks())
+        .anyMatch(
+            remark ->
+                remark.startsWith("VM vm runs on the standby site cluster2, so it has not joined"));
+  }
+
+  private ObservedGroup preflightInput(boolean emergency) {
+    return new GroupReport(unjoined()).preflightInput(Optional.of(TARGET), emergency);
+  }
+
   private String advice() {
     return finding().orElseThrow().details().getFirst();
   }
@@ -148,10 +176,12 @@ class DoubleWritersTest extends GroupScene {
 
   private ProtectionGroupStatus status() {
     replication = replication(first.report(), second.report());
+    return (hasJoined ? statuses() : GroupPolicy.decide(unjoined()).statuses()).getLast().status();
+  }
+
+  private GroupObservation unjoined() {
+    replication = replication(first.report(), second.report());
     GroupObservation listed = observe();
-    if (hasJoined) {
-      return statuses().getLast().status();
-    }
     standing =
         standing.with(
             ExcessMembers.NONE,
@@ -159,6 +189,6 @@ class DoubleWritersTest extends GroupScene {
             Optional.of(new UnjoinedVms(listed.sites(), replication)));
     GroupObservation withoutVm = observe().of(Set.of());
     standing = DeploymentRestrictions.NONE;
-    return GroupPolicy.decide(withoutVm).statuses().getLast().status();
+    return withoutVm;
   }
 }

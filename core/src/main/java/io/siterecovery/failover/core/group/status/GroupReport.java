@@ -204,6 +204,7 @@ public final class GroupReport {
           .forEach(line -> remarks.add("would wait to start on %s: %s".formatted(to, line)));
       remarks.addAll(start.remarks(to.name()));
     }
+    observed.restrictions().refusesMembers().ifPresent(remarks::add);
     remarks.addAll(emergency ? emergencyRemarks(target) : readinessConditions().remarks());
     return remarks;
   }

@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.status.DoubleWriter;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
@@ -140,7 +141,22 @@ record ReadinessConditions(
         .or(
             () ->
                 SpecReconciliation.condition(observed)
-                    .map(c -> new Refusal("Contested", c.message())));
+                    .map(c -> new Refusal("Contested", c.message())))
+        .or(this::doubleWriters);
+  }
+
+  /** The replicas agree while two guests corrupt a disk, so verification would find no loss. */
+  private Optional<Refusal> doubleWriters() {
+    List<DoubleWriter> writers = new DoubleWriters(observed).all();
+    return writers.stream()
+        .findFirst()
+        .map(
+            first ->
+                new Refusal(
+                    "SplitBrainSuspected",
+                    "VMs are running at both sites on the same disk, which corrupts it",
+                    first.nextStep(observed.group().namespace()),
+                    writers.stream().map(DoubleWriter::vm).toList()));
   }
 
   /** Remarks that a dry run reports in addition. */
