@@ -70,7 +70,10 @@ record VmSync(ObjectSync sync, StandbyCheck standby) {
               ? adapted(comparison, bySite, lacksDisks)
               : comparison.resolve(
                   () -> comparison.conflict(lacksDisks),
-                  patch -> write(comparison, wanted, found, patch));
+                  patch -> {
+                    new OwnSpelling(found).keepIn(patch, form);
+                    return write(comparison, wanted, found, patch);
+                  });
     };
   }
 
@@ -81,6 +84,7 @@ record VmSync(ObjectSync sync, StandbyCheck standby) {
     if (new ReversedCopy(sync.source(), found).isOriginal()) {
       DefinitionCopy.keepUnpluggable(wanted, found);
       SiteChanges.takeBack(wanted, sync.source(), found);
+      new OwnSpelling(found).omitAddedTolerations(wanted);
     }
     return wanted;
   }

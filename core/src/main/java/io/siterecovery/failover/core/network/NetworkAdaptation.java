@@ -6,6 +6,7 @@ import io.siterecovery.model.DnsSuffixes;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.SiteAssigned;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -105,9 +106,12 @@ public record NetworkAdaptation(
     ObjectNode mapped = original.deepCopy();
     names(map.reversed(), original).rewrite(ResourceKind.VIRTUAL_MACHINE, mapped);
     String networks = TEMPLATE + "/spec/networks";
-    if (!original.at(networks).isMissingNode()
-        && mapped.at(networks).equals(unmapped.at(networks))) {
-      wanted.withObject(TEMPLATE + "/spec").set("networks", original.at(networks).deepCopy());
+    List<JsonNode> asCopied = mapped.at(networks).valueStream().toList();
+    for (int i = 0; i < unmapped.at(networks).size(); i++) {
+      int unedited = asCopied.indexOf(unmapped.at(networks).get(i));
+      if (unedited >= 0) {
+        wanted.withArray(networks).set(i, original.at(networks).get(unedited).<JsonNode>deepCopy());
+      }
     }
     String metadata = TEMPLATE + "/metadata";
     if (wanted.at(TEMPLATE) instanceof ObjectNode template

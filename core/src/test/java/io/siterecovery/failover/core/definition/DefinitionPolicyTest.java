@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
+import io.siterecovery.model.definition.Tolerations;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,77 @@ class DefinitionPolicyTest extends DefinitionScene {
             update ->
                 assertThat(update.patch().at("/spec/dataVolumeTemplates"))
                     .hasToString("[{\"metadata\":{\"name\":\"first\"}}]"));
+  }
+
+  @Test
+  void a_disk_that_was_added_at_the_other_site_leaves_the_data_volumes_as_they_are()
+      throws Exception {
+    String root = "{name: root, dataVolume: {name: root}}";
+    String logs = "{name: logs, dataVolume: {name: logs, hotpluggable: true}}";
+    String added = "{name: added, persistentVolumeClaim: {claimName: added}}";
+    ObjectNode original = (ObjectNode) yaml(VM);
+    original.withObject("/spec").set("dataVolumeTemplates", yaml("[{metadata: {name: root}}]"));
+    original.withArray("/spec/template/spec/volumes").add(yaml(root)).add(yaml(logs));
+    ObjectNode copy = runningCopyOf(original);
+    copy.withArray("/spec/template/spec/volumes").insert(1, yaml(added));
+
+    assertThat(((Step.Update) returned(copy, original)).patch().path("spec"))
+        .isEqualTo(yaml("template: {spec: {volumes: [%s, %s, %s]}}".formatted(root, added, logs)));
+  }
+
+  @Test
+  void a_data_volume_that_was_edited_at_the_other_site_gets_the_edit() throws Exception {
+    String volumes = "/spec/template/spec/volumes";
+    ObjectNode original = (ObjectNode) yaml(VM);
+    for (String disk : List.of("a", "b", "c")) {
+      original.withArray(volumes).add(yaml("{name: %s, dataVolume: {name: %1$s}}".formatted(disk)));
+    }
+    ObjectNode copy = runningCopyOf(original);
+    copy.withObject(volumes + "/0/persistentVolumeClaim").put("hotpluggable", true);
+    copy.withObject(volumes + "/1/persistentVolumeClaim").put("readOnly", true);
+    copy.withObject(volumes + "/2/persistentVolumeClaim").put("claimName", "restored");
+
+    assertThat(((Step.Update) returned(copy, original)).patch().at(volumes))
+        .isEqualTo(
+            yaml(
+                """
+            - {name: a, dataVolume: {name: a, hotpluggable: true}}
+            - {name: b, persistentVolumeClaim: {claimName: b, readOnly: true}}
+            - {name: c, persistentVolumeClaim: {claimName: restored}}
+            """));
+  }
+
+  @Test
+  void removing_the_last_annotation_of_a_template_leaves_that_of_kubevirt() throws Exception {
+    ObjectNode original = (ObjectNode) yaml(VM);
+    original
+        .withObject("/spec/template/metadata/annotations")
+        .put("kubevirt.io/pci-topology-version", "v3")
+        .put("note", "old");
+    ObjectNode copy = runningCopyOf(original);
+    copy.withObject("/spec/template/metadata").remove("annotations");
+
+    assertThat(((Step.Update) returned(copy, original)).patch().at("/spec/template/metadata"))
+        .isEqualTo(yaml("annotations: {note: null}"));
+  }
+
+  @Test
+  void the_tolerations_of_a_failover_stay_with_the_copy() throws Exception {
+    String tolerations = "/spec/template/spec/tolerations";
+    ObjectNode original = (ObjectNode) yaml(VM);
+    ObjectNode copy = runningCopyOf(original);
+    copy.withArray(tolerations).addAll(Tolerations.with(copy, Tolerations.DRBD_TAINTS));
+    assertThat(returned(copy, original)).isInstanceOf(Step.Nothing.class);
+
+    copy.withArray(tolerations).add(yaml("{key: gpu, operator: Exists}"));
+    assertThat(((Step.Update) returned(copy, original)).patch().at(tolerations))
+        .isEqualTo(yaml("[{key: gpu, operator: Exists}]"));
+  }
+
+  private static ObjectNode runningCopyOf(ObjectNode original) throws Exception {
+    return copy(
+        DefinitionCopy.of(ResourceKind.VIRTUAL_MACHINE, original, DefinitionCopy.Adaptation.NONE)
+            .toString());
   }
 
   @Test

@@ -87,6 +87,29 @@ class NetworkCopiesTest extends DefinitionScene {
   }
 
   @Test
+  void a_network_that_is_added_at_the_dr_site_leaves_the_spelling_of_the_others()
+      throws JsonProcessingException {
+    String networks = "/spec/template/spec/networks";
+    for (String spelling : List.of("vlan10", "shop/vlan10")) {
+      String original = VM.replace("networkName: vlan10", "networkName: " + spelling);
+      ObjectNode copy = created(ResourceKind.VIRTUAL_MACHINE, original);
+      copy.withObject("/metadata").put("uid", "u2");
+      copy.withObject("/metadata/annotations").put(ApiGroups.SEAL, "u2");
+      copy.withArray(networks).insert(0, yaml("{name: c, multus: {networkName: added}}"));
+
+      Step back =
+          step(
+              policy(TO_DR.reversed(), Map.of()),
+              ResourceKind.VIRTUAL_MACHINE,
+              copy.toString(),
+              yaml(original));
+
+      assertThat(((Step.Update) back).patch().at(networks).findValuesAsText("networkName"))
+          .containsExactly("added", spelling, "other");
+    }
+  }
+
+  @Test
   void a_service_loses_what_its_cluster_assigned() throws JsonProcessingException {
     ObjectNode copy =
         created(
