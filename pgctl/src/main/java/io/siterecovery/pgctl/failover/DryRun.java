@@ -36,22 +36,23 @@ final class DryRun {
         clusters.workloads().stream()
             .flatMap(site -> Groups.find(site, location.name()).stream())
             .toList();
-    check(observed.size() >= 2, "Protection Group exists on both clusters", "");
+    check(passed, observed.size() >= 2, "Protection Group exists on both clusters", "");
     Optional<Condition> synced =
         observed.stream().flatMap(group -> group.condition(Group.SYNCED).stream()).findFirst();
     boolean defined =
         synced.filter(one -> one.status().equals("True")).isPresent()
             && !reason.equals("DefinitionsMissing");
     String detail = defined ? "" : synced.map(Condition::message).orElse("no status yet");
-    check(defined, "VM definitions exist on target cluster", detail);
-    check(defined, "PVC definitions exist on target cluster", "");
-    check(defined, "PV definitions exist on target cluster", "");
+    check(passed, defined, "VM definitions exist on target cluster", detail);
+    check(passed, defined, "PVC definitions exist on target cluster", "");
+    check(passed, defined, "PV definitions exist on target cluster", "");
     check(
+        passed,
         !reason.equals("UnsafeToRemoveTaints"),
         "No other Protection Groups running on target nodes with DRBD taints",
         "");
     boolean healthy = observed.stream().anyMatch(Group::isReplicationHealthy);
-    check(healthy, "DRBD replication healthy", "");
+    check(passed, healthy, "DRBD replication healthy", "");
     terminal.println("Estimated failover time: " + estimate(result));
     FailoverSummary.forecast(terminal, location.name(), result);
     terminal.println("Ready for failover: " + readiness(result));
@@ -69,11 +70,18 @@ final class DryRun {
         : terminal.yellow("PARTLY");
   }
 
-  private void check(boolean passed, String what, String detail) {
-    if (passed) {
+  /**
+   * The control plane decides, and these lines are read from the group's status. An emergency
+   * failover needs less than they describe, so only a refusal has failed checks.
+   */
+  private void check(boolean isAccepted, boolean isTrue, String what, String detail) {
+    String more = detail.isEmpty() ? "" : ". " + detail;
+    if (isTrue) {
       terminal.success(what);
+    } else if (isAccepted) {
+      terminal.warning(what + ": not confirmed, but not required for this failover" + more);
     } else {
-      terminal.failure(what + ": failed" + (detail.isEmpty() ? "" : ". " + detail));
+      terminal.failure(what + ": failed" + more);
     }
   }
 
