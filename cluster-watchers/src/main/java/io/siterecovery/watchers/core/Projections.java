@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.siterecovery.common.CdiAnnotations;
 import io.siterecovery.common.HaController;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
@@ -434,6 +435,8 @@ public final class Projections {
             (name, value) -> {
               boolean needed =
                   name.equals(ConfigurationFact.NETWORK_DEVICE)
+                      || (kind == WatchedKind.PERSISTENT_VOLUME_CLAIM
+                          && CdiAnnotations.OBSERVED.contains(name))
                       || (kind == WatchedKind.LAUNCHER_POD
                           && name.equals(HaController.IGNORE_FAIL_OVER));
               // A Node's annotations list the disks of all deployments.

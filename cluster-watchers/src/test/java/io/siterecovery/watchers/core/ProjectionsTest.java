@@ -13,6 +13,7 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
 import io.siterecovery.events.cluster.HostNeeds;
 import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.PodSize;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
@@ -268,6 +269,25 @@ class ProjectionsTest {
     Record fact = (Record) project(kind, "{}");
     assertThat(EventCodec.decode(EventType.of(fact).type(), EventCodec.encode(fact)))
         .isEqualTo(fact);
+  }
+
+  @Test
+  void a_pvc_says_that_its_import_has_failed_without_quoting_the_source() throws Exception {
+    GenericKubernetesResource pvc = object("spec: {}");
+    pvc.getMetadata()
+        .setAnnotations(
+            Map.of(
+                "cdi.kubevirt.io/storage.condition.running.reason", "Error",
+                "cdi.kubevirt.io/storage.condition.running.message",
+                    "cannot get https://images/?token=1"));
+
+    assertThat(Projections.project(WatchedKind.PERSISTENT_VOLUME_CLAIM, pvc))
+        .isInstanceOfSatisfying(
+            PersistentVolumeClaimFact.class,
+            fact ->
+                assertThat(fact.meta().annotations())
+                    .isEqualTo(
+                        Map.of("cdi.kubevirt.io/storage.condition.running.reason", "Error")));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.siterecovery.failover.definitions;
 
 import io.siterecovery.failover.core.definition.DefinitionPair;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.group.membership.Provisioning;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -9,10 +10,10 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
 import io.siterecovery.platform.Tenant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Computes the site-specific differences between a synced resource and its source. */
 final class CopyAdaptation {
@@ -32,16 +33,23 @@ final class CopyAdaptation {
         guest.map(DefinitionPairs::macs).orElse(Map.of()),
         guest.flatMap(DefinitionPairs::firmware),
         guest.flatMap(DefinitionPairs::serial),
-        localDiscs(pair, observed));
+        localDiscs(pair, direction, observed));
   }
 
-  /** CD-ROMs that exist at only one site. Each site keeps its own. */
-  private static Set<String> localDiscs(DefinitionPair pair, GroupObservation observed) {
-    return observed.sites().stream()
-        .flatMap(site -> site.members().stream())
-        .filter(member -> member.name().equals(pair.vm()))
-        .flatMap(member -> member.localDiscs().stream())
-        .collect(Collectors.toSet());
+  /** CD-ROMs and new disks that exist at only one site. Each site keeps its own. */
+  private static Set<String> localDiscs(
+      DefinitionPair pair, Direction direction, GroupObservation observed) {
+    Optional<Member> active =
+        observed.site(direction.from()).flatMap(site -> site.member(pair.vm()));
+    Optional<Member> standby =
+        observed.site(direction.to()).flatMap(site -> site.member(pair.vm()));
+    Set<String> claims = new HashSet<>();
+    active.ifPresent(vm -> claims.addAll(vm.localDiscs()));
+    standby.ifPresent(vm -> claims.addAll(vm.localDiscs()));
+    if (active.isPresent() && standby.isPresent()) {
+      Provisioning.finishedAfterFailover(standby.get(), active.get()).forEach(claims::add);
+    }
+    return claims;
   }
 
   private static Map<String, String> storageClasses(Direction direction, Tenant tenant) {

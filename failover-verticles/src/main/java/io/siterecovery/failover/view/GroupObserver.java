@@ -4,6 +4,7 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.core.definition.SyncResult;
+import io.siterecovery.failover.core.group.membership.Provisioning;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
 import io.siterecovery.failover.core.group.model.ExcessMembers;
@@ -163,7 +164,8 @@ final class GroupObserver {
             .filter(_ -> !isCandidate)
             .map(ObservedOwnership::ownership)
             .map(o -> PendingMembers.of(listed, o, o.fencingToken(tenant.name(), group)))
-            .orElse(PendingMembers.NONE);
+            .orElse(PendingMembers.NONE)
+            .and(isCandidate ? Map.of() : new Provisioning(group.namespace()).newVms(listed));
     List<Site> sites = listed.stream().map(pending::without).toList();
     List<String> selected =
         view.network().selection(group).ambiguous().stream()

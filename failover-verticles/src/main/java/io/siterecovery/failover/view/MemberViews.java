@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.group.model.DiskChanges;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,7 +61,12 @@ final class MemberViews {
   Member of(ClusterId cluster, GroupId group, String name, Collection<String> members) {
     String namespace = group.namespace();
     Optional<VirtualMachineFact> vm = definition(cluster, namespace, name);
-    Set<String> local = vm.map(v -> localDisks(cluster, namespace, name, v)).orElse(Set.of());
+    List<Disk> unprovisioned = unprovisioned(cluster, namespace, name, vm);
+    Set<String> local =
+        Stream.concat(
+                vm.stream().flatMap(v -> disks.localDiscs(cluster.name(), namespace, v).stream()),
+                unprovisioned.stream().map(Disk::claim))
+            .collect(Collectors.toSet());
     Optional<VirtualMachineInstanceFact> instance = instance(cluster, namespace, name);
     Optional<SwappedDisks> swapped = SwappedDisks.of(vm, instance);
     Stream<String> claims =
@@ -81,31 +88,37 @@ final class MemberViews {
         rosters.takenBy(cluster, group, name),
         vm.map(VirtualMachineFact::definition)
             .map(definition -> demand(cluster, namespace, name, definition)),
-        local);
+        local,
+        unprovisioned);
   }
 
   /**
-   * The PVCs that the VM fails over without. A new disk is one of them until it is provisioned,
-   * unless the guest is already getting it by hot-plugging.
+   * The new disks that the VM fails over without. A guest cannot write to a disk without a volume,
+   * even if its VMI lists the disk as hot-plugged.
    */
-  private Set<String> localDisks(
-      ClusterId cluster, String namespace, String name, VirtualMachineFact vm) {
-    Set<String> discs = disks.localDiscs(cluster.name(), namespace, vm);
+  private List<Disk> unprovisioned(
+      ClusterId cluster, String namespace, String name, Optional<VirtualMachineFact> vm) {
     ClusterId other = sites.getFirst().equals(cluster) ? sites.getLast() : sites.getFirst();
-    DiskChanges changes = DiskChanges.of(Optional.of(vm), definition(other, namespace, name));
-    if (changes.added().isEmpty()) {
-      return discs;
-    }
-    List<String> plugged =
-        instance(cluster, namespace, name)
-            .map(VirtualMachineInstanceFact::addedClaims)
-            .orElse(List.of());
-    return Stream.concat(
-            discs.stream(),
-            changes.added().stream()
-                .filter(claim -> changes.isExtra(claim) && !plugged.contains(claim))
-                .filter(claim -> disks.awaitsProvisioning(cluster.name(), namespace, claim)))
-        .collect(Collectors.toSet());
+    Optional<VirtualMachineFact> twin = definition(other, namespace, name);
+    DiskChanges changes = DiskChanges.of(vm, twin);
+    Predicate<String> isAdded =
+        twin.isPresent()
+            ? changes::isExtra
+            : claim ->
+                instance(cluster, namespace, name)
+                    .filter(guest -> wasStartedWithout(guest, claim))
+                    .isPresent();
+    return vm.stream()
+        .flatMap(spec -> spec.claims().stream())
+        .filter(isAdded)
+        .filter(claim -> disks.awaitsProvisioning(cluster.name(), namespace, claim))
+        .map(claim -> disks.of(cluster.name(), namespace, claim, List.of(name)))
+        .toList();
+  }
+
+  private static boolean wasStartedWithout(VirtualMachineInstanceFact guest, String claim) {
+    List<String> used = guest.claims();
+    return guest.isRunning() && used != null && !used.contains(claim);
   }
 
   private Optional<VirtualMachineFact> definition(

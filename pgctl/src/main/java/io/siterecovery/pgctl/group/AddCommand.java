@@ -206,7 +206,9 @@ public final class AddCommand implements Callable<Integer> {
     }
     terminal.failure(
         "The group was updated, but the VMs are not protected yet: "
-            + obstacle(last, vms).orElse("not synced after " + timeout + " s"));
+            + obstacle(last, vms)
+                .or(() -> last.current().group().whyUnprotected(vms))
+                .orElse("not synced after " + timeout + " s"));
     terminal.println(
         "  Next: "
             + options.clusters.scoped(

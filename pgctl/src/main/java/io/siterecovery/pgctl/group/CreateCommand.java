@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,6 +68,7 @@ public final class CreateCommand implements Callable<Integer> {
     terminal.step("Creating Protection Group: " + name);
     api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, namespace), manifest(namespace));
     Optional<JsonNode> checked;
+    AtomicReference<Optional<String>> lastWait = new AtomicReference<>(Optional.empty());
     try (ProgressPrinter printer =
         new ProgressPrinter(terminal, "validating the VMs and their disks")) {
       checked =
@@ -74,15 +76,25 @@ public final class CreateCommand implements Callable<Integer> {
               .until(
                   resource -> {
                     Group observed = new Group(api.name(), resource);
-                    printer.update(message(observed, Group.SYNCED));
-                    return observed.is(Group.INVALID) || observed.is(Group.SYNCED);
+                    Optional<String> wait = observed.whyUnprotected(vms);
+                    lastWait.set(wait);
+                    printer.update(wait.orElseGet(() -> message(observed, Group.SYNCED)));
+                    return observed.is(Group.INVALID)
+                        || (observed.is(Group.SYNCED) && wait.isEmpty());
                   },
                   printer::update,
                   Duration.ofSeconds(timeout));
     }
     if (checked.isEmpty()) {
-      terminal.failure(
-          "The group was created, but was not validated and synced within " + timeout + " s");
+      lastWait
+          .get()
+          .ifPresentOrElse(
+              why -> terminal.warning("The group was created, and is still waiting: " + why),
+              () ->
+                  terminal.failure(
+                      "The group was created, but was not validated and synced within "
+                          + timeout
+                          + " s"));
       terminal.println(
           "  Check its status:  pgctl validate protectiongroup " + name + " -n " + namespace);
       return ExitCodes.FAILED;

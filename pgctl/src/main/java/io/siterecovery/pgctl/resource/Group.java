@@ -15,6 +15,7 @@ import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.UnprotectedVm;
 import io.siterecovery.pgctl.cluster.ServerClock;
 import java.time.Instant;
 import java.util.Collections;
@@ -301,5 +302,14 @@ public record Group(
   /** True if an emergency failover is known to need no confirmation. */
   public boolean recoversUnattended() {
     return reason(EMERGENCY).equals("Unattended") && notRecovered().isEmpty();
+  }
+
+  /** Why the first of these VMs that is not protected is not; empty if the status lists none. */
+  public Optional<String> whyUnprotected(List<String> vms) {
+    return Stream.ofNullable(status().unprotected())
+        .flatMap(List::stream)
+        .filter(vm -> vms.contains(vm.name()))
+        .map(UnprotectedVm::message)
+        .findFirst();
   }
 }

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.CdiAnnotations;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.ObjectMeta;
@@ -234,6 +235,10 @@ public abstract class GroupScene {
     Set<String> heldVms = Set.of();
     String copyDesires = "stopped";
     String claimPhase = "Bound";
+
+    /** Whether its disk is a DataVolume. */
+    boolean isImported;
+
     boolean claimGoes;
     @Nullable Boolean sharedFiles;
     @Nullable String stateOf;
@@ -413,7 +418,11 @@ public abstract class GroupScene {
           "vm-disk",
           Optional.of(
               new PersistentVolumeClaimFact(
-                  claimGoes ? going() : meta("pvc", Map.of()),
+                  claimGoes
+                      ? going()
+                      : meta(
+                          "pvc",
+                          isImported ? Map.of(CdiAnnotations.CONTENT_TYPE, "kubevirt") : Map.of()),
                   "linstor",
                   "pvc-1",
                   claimPhase,

@@ -76,6 +76,16 @@ class SelectorPolicyTest extends NetworkScene {
   }
 
   @Test
+  void a_vm_that_is_still_provisioned_is_listed_only_by_a_group_that_would_be_empty() {
+    source.up().isImported = true;
+    source.instancePhase = "Scheduling";
+    assertThat(decide().orElseThrow().add()).containsExactly("vm");
+
+    members = List.of(new ProtectionGroupSpec.Member("other", null, null, null));
+    assertRefused(UnprotectedVm.NO_GROUP);
+  }
+
+  @Test
   void a_label_never_starts_a_vm() {
     source.down();
 

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.PendingMembers.Wait;
 import io.siterecovery.failover.core.group.model.Selection;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.network.ObjectSummary;
@@ -227,6 +228,17 @@ public record SelectorPolicy(
           UnprotectedVm.AMBIGUOUS,
           "a VM with this name also runs on %s. Stop one of them"
               .formatted(observed.otherThan(site.cluster())));
+    }
+    Wait wait = new Provisioning(observed.group().namespace()).newVms(alone.sites()).get(vm);
+    if (wait != null) {
+      // A group without any entry is invalid, so a new one lists its VMs while they wait.
+      boolean isListed =
+          spec.virtualMachines().isEmpty()
+              && !wait.hasFailed()
+              && !"stopped".equals(spec.desiredState())
+              && !member(alone, site.cluster()).halted();
+      return (isListed ? notSettled() : Optional.of(wait.why()))
+          .flatMap(why -> refuse(vm, UnprotectedVm.NO_GROUP, why));
     }
     return UnprotectedMembers.notReplicated(alone, site.cluster(), vm)
         .or(

@@ -5,6 +5,7 @@ import io.siterecovery.events.cluster.StorageClassFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineDefinition.Need;
 import io.siterecovery.events.cluster.VirtualMachineFact;
+import io.siterecovery.failover.core.group.model.DiskChanges;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The result of validating a group's members.
@@ -53,6 +55,12 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     return new Validation(List.copyOf(all), warnings, validMembers);
   }
 
+  /** The same result with more warnings. */
+  public Validation warning(List<String> more) {
+    return new Validation(
+        faults, Stream.concat(warnings.stream(), more.stream()).toList(), validMembers);
+  }
+
   /**
    * Validates the group at the active site: VMs must exist, PVCs must be bound, and disks must be
    * replicated.
@@ -75,7 +83,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
       exists(site, member, faults)
           .ifPresent(
               vm -> {
-                disksAsPrimary(member, vm, replicated, faults, warnings);
+                disksAsPrimary(site, member, vm, replicated, faults, warnings);
                 managedByOthers(replicated.observed(), member).ifPresent(warnings::add);
                 if (neverRan.test(member)) {
                   faults.add(
@@ -175,6 +183,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
   }
 
   private static void disksAsPrimary(
+      Site site,
       Member member,
       VirtualMachineFact vm,
       ReplicatedDisks replicated,
@@ -203,13 +212,26 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                 .formatted(member.name(), need.kind().replaceFirst("\\..*", ""), need.name()));
       }
     }
-    warnings.addAll(unlistedDisks(member));
+    GroupObservation observed = replicated.observed();
+    warnings.addAll(unprotectedDisks(observed, site, member));
+    DiskChanges changes =
+        DiskChanges.of(
+            member.vm(),
+            observed
+                .site(observed.otherThan(site.cluster()))
+                .flatMap(other -> other.member(member.name()))
+                .flatMap(Member::vm));
     for (Disk disk : member.disks()) {
       disk.sharedWith()
           .ifPresent(
               other ->
                   faults.add("PVC %s for VM %s: %s".formatted(disk.claim(), member.name(), other)));
-      if (disk.pvc().isEmpty()) {
+      if (disk.pvc().isEmpty() && changes.isExtra(disk.claim()) && !disk.hasVolume()) {
+        // CDI creates the PVC only after the VM names its DataVolume.
+        warnings.add(
+            "VM %s: PVC %s does not exist yet; until it does, planned failovers wait, and an emergency failover starts the VM without this disk"
+                .formatted(member.name(), disk.claim()));
+      } else if (disk.pvc().isEmpty()) {
         faults.add("PVC %s for VM %s: does not exist".formatted(disk.claim(), member.name()));
       } else if (!disk.pvc().get().phase().equals("Bound") && !disk.waitsForItsVm()) {
         faults.add(
@@ -334,8 +356,15 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     }
   }
 
-  /** A warning for each disk that a failover would leave behind. */
-  public static List<String> unlistedDisks(Member member) {
+  /** A warning for each disk that a failover would leave behind until a user acts. */
+  public static List<String> unprotectedDisks(GroupObservation observed, Site site, Member member) {
+    return Stream.concat(
+            unlistedDisks(member).stream(),
+            new Provisioning(observed.group().namespace()).failedDisks(site, member).stream())
+        .toList();
+  }
+
+  private static List<String> unlistedDisks(Member member) {
     return member.unlistedDisks().stream()
         .map(
             claim ->

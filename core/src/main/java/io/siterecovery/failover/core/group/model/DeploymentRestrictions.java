@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group.model;
 
-import io.siterecovery.model.UnprotectedVm;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -11,7 +10,8 @@ import java.util.stream.Stream;
  * @param refusesFailovers why planned failovers are rejected
  * @param refusesProtection why a group without an active site is not protected
  * @param excess VMs that were added to a protected group beyond the limit
- * @param pending running VMs that were added to it, and that it would stop
+ * @param pending VMs that were added to it, and that it would stop or that are still being
+ *     provisioned
  * @param unjoined the state of the VMs that have not joined the group; empty if there are none
  * @param protocol the DRBD protocol that the deployment expects
  */
@@ -39,8 +39,7 @@ public record DeploymentRestrictions(
 
   /** Why VMs added to a protected group are not protected. */
   public Optional<String> refusesMembers() {
-    return Stream.concat(
-            excess.refusal().stream(), pending.unprotected().stream().map(UnprotectedVm::message))
+    return Stream.concat(excess.refusal().stream(), pending.faults().stream())
         .reduce((one, other) -> one + "; " + other);
   }
 

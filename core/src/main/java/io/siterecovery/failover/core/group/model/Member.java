@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param demand what the VM needs of the site's nodes; empty if it does not exist there
  * @param localDiscs PersistentVolumeClaims of the VM's CDs, memory dumps and unprovisioned new
  *     disks that only this site has; {@code disks} does not contain them
+ * @param unprovisioned the new disks among them
  */
 public record Member(
     String name,
@@ -40,7 +41,20 @@ public record Member(
     List<Disk> disks,
     Optional<String> takenBy,
     Optional<Demand> demand,
-    Set<String> localDiscs) {
+    Set<String> localDiscs,
+    List<Disk> unprovisioned) {
+
+  public Member(
+      String name,
+      Optional<VirtualMachineFact> vm,
+      Optional<VirtualMachineInstanceFact> instance,
+      List<LauncherPodFact> launchers,
+      List<Disk> disks,
+      Optional<String> takenBy,
+      Optional<Demand> demand,
+      Set<String> localDiscs) {
+    this(name, vm, instance, launchers, disks, takenBy, demand, localDiscs, List.of());
+  }
 
   public Member(
       String name,

@@ -20,7 +20,8 @@ import java.util.TreeSet;
 /**
  * Running VMs that were added to a group that would stop them, because they run at its standby site
  * or because the group is stopped. They are left out of the group until they stop or the group runs
- * at their site. The other members fail over without them.
+ * at their site. VMs that are still being provisioned are left out too. The other members fail over
+ * without them.
  *
  * <p>Safety: the group neither unfences nor starts a pending VM, and it starts no VM without giving
  * it a fencing token. A VM that has that token at either site is pending only while its namesake
@@ -28,9 +29,22 @@ import java.util.TreeSet;
  *
  * @param vms the site at which each VM runs
  * @param atActiveSite those that wait because the group is stopped
+ * @param provisioning those that wait for their disks or their first boot
  */
-public record PendingMembers(Map<String, ClusterId> vms, Set<String> atActiveSite) {
+public record PendingMembers(
+    Map<String, ClusterId> vms, Set<String> atActiveSite, Map<String, Wait> provisioning) {
   public static final PendingMembers NONE = new PendingMembers(Map.of(), Set.of());
+
+  /**
+   * Why a new VM has not joined yet.
+   *
+   * @param hasFailed whether a user has to act
+   */
+  public record Wait(ClusterId site, String why, boolean hasFailed) {}
+
+  public PendingMembers(Map<String, ClusterId> vms, Set<String> atActiveSite) {
+    this(vms, atActiveSite, Map.of());
+  }
 
   /**
    * @param sites with all VMs that the group lists
@@ -156,6 +170,38 @@ public record PendingMembers(Map<String, ClusterId> vms, Set<String> atActiveSit
     return member.vm().isPresent() && !PowerSwitch.isOff(member);
   }
 
+  /**
+   * Adds the VMs that are being provisioned. One that could not join afterwards keeps its reason.
+   */
+  public PendingMembers and(Map<String, Wait> newVms) {
+    if (newVms.isEmpty()) {
+      return this;
+    }
+    Map<String, Wait> waits = new TreeMap<>(newVms);
+    waits.keySet().removeAll(vms.keySet());
+    Map<String, ClusterId> all = new TreeMap<>(vms);
+    waits.forEach((vm, wait) -> all.put(vm, wait.site()));
+    return new PendingMembers(all, atActiveSite, waits);
+  }
+
+  /** The reasons of the VMs that join without a user's help. */
+  public List<String> waits() {
+    return vms.keySet().stream().filter(this::joinsAutomatically).map(this::reason).toList();
+  }
+
+  /** The reasons of the other VMs. */
+  public List<String> faults() {
+    return unprotected().stream()
+        .filter(vm -> !joinsAutomatically(vm.name()))
+        .map(UnprotectedVm::message)
+        .toList();
+  }
+
+  private boolean joinsAutomatically(String vm) {
+    Wait wait = provisioning.get(vm);
+    return wait != null && !wait.hasFailed();
+  }
+
   public boolean runsAt(ClusterId site, String vm) {
     return site.equals(vms.get(vm));
   }
@@ -176,6 +222,10 @@ public record PendingMembers(Map<String, ClusterId> vms, Set<String> atActiveSit
   }
 
   private String reason(String vm) {
+    Wait wait = provisioning.get(vm);
+    if (wait != null) {
+      return wait.why();
+    }
     return atActiveSite.contains(vm)
         ? ("VM %s is running and the group's desiredState is stopped, so it has not joined the group and is not protected."
                 + " It joins when you start the group, or when you stop the VM")

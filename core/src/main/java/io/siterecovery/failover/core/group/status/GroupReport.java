@@ -392,8 +392,11 @@ public final class GroupReport {
         downNodes.all(members),
         downNodes.stillOutOfService(),
         validations.activeSite().stream()
-            .flatMap(site -> site.members().stream())
-            .flatMap(member -> Validation.unlistedDisks(member).stream())
+            .flatMap(
+                site ->
+                    site.members().stream()
+                        .flatMap(
+                            member -> Validation.unprotectedDisks(observed, site, member).stream()))
             .toList(),
         new DoubleWriters(observed).all(),
         validations

@@ -83,6 +83,7 @@ final class GroupValidation {
                         && !idle.areOwned(),
                 observed.bootOrder(),
                 new ReplicatedDisks(observed))
+            .warning(observed.restrictions().pending().waits())
             .and(refused)
             .and(new MisplacedMembers(observed).fault())
         : Validation.asStandby(

@@ -48,10 +48,18 @@ record OwnershipConditions(GroupObservation observed) {
               "Unclaimed",
               ActiveSiteSelection.manualInstructions(observed)
                   .or(() -> ActiveSiteSelection.obstacle(observed))
+                  .or(this::firstWait)
                   .orElse(
                       "no active site yet; no VM is started or stopped until the group"
                           + " is observed running at exactly one site"));
     };
+  }
+
+  /** Why a group has no member yet whose site could become active. */
+  private Optional<String> firstWait() {
+    return observed.restrictions().pending().waits().stream()
+        .findFirst()
+        .filter(_ -> observed.sites().getFirst().members().isEmpty());
   }
 
   private String unfreezeAdvice() {
