@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The resource definitions of KubeVirt that matter here, and Multus' one, with their short names
- * and columns, without their validation.
+ * The resource definitions of KubeVirt that matter here, and those of CDI and Multus, with their
+ * short names and columns, without their validation.
  */
 final class KubeVirtCrds {
 
@@ -53,6 +53,11 @@ final class KubeVirtCrds {
                     column("Phase", "string", ".status.phase", 0),
                     column("ReadyToUse", "boolean", ".status.readyToUse", 0))),
             plain(ResourceKind.VM_SNAPSHOT_CONTENT, "vmsnapshotcontent"),
+            crd(
+                DataVolumes.KIND,
+                List.of("dv", "dvs"),
+                Map.of("status", Map.of()),
+                Stream.of(column("Phase", "string", ".status.phase", 0))),
             plain(ResourceKind.PREFERENCE, "vmpref"),
             plain(ResourceKind.CLUSTER_PREFERENCE, "vmcp"),
             plain(ResourceKind.NETWORK_ATTACHMENT, "net-attach-def"));
@@ -67,6 +72,7 @@ final class KubeVirtCrds {
             ResourceKind.VM_RESTORE,
             ResourceKind.VM_SNAPSHOT,
             ResourceKind.VM_SNAPSHOT_CONTENT,
+            DataVolumes.KIND,
             ResourceKind.INSTANCETYPE,
             ResourceKind.CLUSTER_INSTANCETYPE,
             ResourceKind.PREFERENCE,

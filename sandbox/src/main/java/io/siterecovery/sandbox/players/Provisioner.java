@@ -55,6 +55,15 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
         && "sandbox".equals(csi.getVolumeAttributes().get(IDENTITY));
   }
 
+  /** Does what follows when the first pod of an unbound PVC is scheduled. */
+  void consume(PersistentVolumeClaim claim, String node) throws IOException, InterruptedException {
+    if (DataVolumes.isOfCdi(claim)) {
+      new DataVolumes(api, view).selectNode(claim, node);
+    } else {
+      provision(claim, node);
+    }
+  }
+
   /** Creates the PVC's volume, if its class exists. The binder does the rest. */
   void provision(PersistentVolumeClaim claim, String node)
       throws IOException, InterruptedException {

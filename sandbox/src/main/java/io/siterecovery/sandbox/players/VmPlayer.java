@@ -53,6 +53,8 @@ final class VmPlayer implements WorkQueue.Work {
   private final PodScheduler scheduler;
   private final MigrationPlayer migrations;
   private final VmObjects vms;
+  private final DataVolumes dataVolumes;
+  private final HotplugPlayer hotplugs;
   private final Later later;
 
   /** When a guest will be up, or off, by uid of its VMI. */
@@ -86,6 +88,8 @@ final class VmPlayer implements WorkQueue.Work {
     this.scheduler = new PodScheduler(api, view, instances);
     this.migrations = new MigrationPlayer(api, view, launcher, attacher, instances);
     this.vms = new VmObjects(api, view);
+    this.dataVolumes = new DataVolumes(api, view);
+    this.hotplugs = new HotplugPlayer(api, view, drbd, binder, attacher);
     this.later = later;
   }
 
@@ -102,6 +106,11 @@ final class VmPlayer implements WorkQueue.Work {
     }
     Optional<GenericKubernetesResource> wanted = view.vms.get(vm.namespace(), vm.name());
     Optional<GenericKubernetesResource> running = view.vmis.get(vm.namespace(), vm.name());
+    List<String> populating = wanted.isEmpty() ? List.of() : dataVolumes.create(wanted.get());
+    if (running.isEmpty() && !populating.isEmpty()) {
+      return staysFrozen(vm)
+          || (clearUp(vm) && awaitPopulation(vm, wanted.orElseThrow(), populating.getFirst()));
+    }
     if (running.isEmpty()) {
       return staysFrozen(vm) || (clearUp(vm) && startIfWanted(vm, wanted));
     }
@@ -180,9 +189,13 @@ final class VmPlayer implements WorkQueue.Work {
         return wait(key, vmi, "FailedPvcNotFound", text, "ErrorPvcNotFound");
       }
       Optional<PersistentVolume> volume = binder.volumeFor(claim.get());
-      // Only further disks are provisioned, because a guest cannot boot from a blank one.
-      if (volume.isEmpty() && !disks.isEmpty()) {
+      boolean isOfCdi = DataVolumes.isOfCdi(claim.get());
+      // Otherwise only further disks are provisioned, because a guest cannot boot from a blank one.
+      if (volume.isEmpty() && (isOfCdi || !disks.isEmpty())) {
         volume = provision(claim.get(), vmi, disks);
+      }
+      if (volume.isEmpty() && isOfCdi) {
+        return awaitPopulation(key, vmi, name);
       }
       if (volume.isEmpty()) {
         String text = "PersistentVolumeClaim %s has no volume to bind to".formatted(name);
@@ -226,7 +239,7 @@ final class VmPlayer implements WorkQueue.Work {
     if (claim.getSpec().getVolumeName() == null && drbd instanceof DrbdWorld model) {
       Optional<String> node = picker.pick(vmi, existing(others), existing(others));
       if (node.isPresent()) {
-        new Provisioner(api, view, model).provision(claim, node.get());
+        new Provisioner(api, view, model).consume(claim, node.get());
       }
     }
     return binder.volumeFor(claim);
@@ -325,9 +338,12 @@ final class VmPlayer implements WorkQueue.Work {
       return false;
     }
     if (hasGuest(key, vmi)) {
-      return !KubeVirt.hasNewAgent(vmi)
-          || ClusterApi.await(
-              instances.setStatus(key, vmi, Map.of("conditions", List.of(READY, AGENT_ANSWERS))));
+      if (KubeVirt.hasNewAgent(vmi)) {
+        return ClusterApi.await(
+            instances.setStatus(key, vmi, Map.of("conditions", List.of(READY, AGENT_ANSWERS))));
+      }
+      Optional<GenericKubernetesResource> vm = view.vms.get(key.namespace(), key.name());
+      return vm.isEmpty() || hotplugs.reconcile(key, vm.get(), vmi, disks(key, vmi), node);
     }
     return ClusterApi.await(instances.setStatus(key, vmi, Map.of("phase", "Failed")));
   }
@@ -353,7 +369,9 @@ final class VmPlayer implements WorkQueue.Work {
   }
 
   private List<Disk> disks(VmKey key, GenericKubernetesResource vmi) {
+    List<String> pending = HotplugPlayer.pendingPvcs(vmi);
     return KubeVirt.pvcs(vmi).stream()
+        .filter(name -> !pending.contains(name))
         .flatMap(name -> view.claims.get(key.namespace(), name).stream())
         .flatMap(claim -> binder.volumeFor(claim).map(volume -> new Disk(claim, volume)).stream())
         .toList();
@@ -444,6 +462,15 @@ final class VmPlayer implements WorkQueue.Work {
     }
     later.requeue(key, Duration.ofNanos(at - now));
     return false;
+  }
+
+  private boolean awaitPopulation(VmKey key, GenericKubernetesResource object, String dataVolume) {
+    return wait(
+        key,
+        object,
+        "NotAllDVsReady",
+        "DataVolume %s is not ready".formatted(dataVolume),
+        "Provisioning");
   }
 
   private boolean wait(

@@ -27,9 +27,10 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Simulates KubeVirt's snapshot controller, with the CSI snapshot controller and LINSTOR's CSI
- * driver behind it. As in KubeVirt, the VM is locked meanwhile, the disks are taken one after
- * another, and a disk without a VolumeSnapshotClass is left out of a snapshot that still succeeds.
- * It creates no VolumeSnapshots, and does not repeat a call that LINSTOR has refused.
+ * driver behind it. As in KubeVirt, the VM is locked and its guest frozen meanwhile, the disks are
+ * taken one after another, and a disk without a VolumeSnapshotClass is left out of a snapshot that
+ * still succeeds. It creates no VolumeSnapshots, and does not repeat a call that LINSTOR has
+ * refused.
  */
 final class VmSnapshotPlayer implements AutoCloseable {
 
@@ -109,6 +110,7 @@ final class VmSnapshotPlayer implements AutoCloseable {
     String phase = snapshot.at("/status/phase").asText();
     if (isDeleting || phase.equals("Succeeded") || phase.equals("Failed")) {
       if (lock.equals(id.name())) {
+        freeze(vm, false);
         report(vmPath, Collections.singletonMap("snapshotInProgress", null));
       }
       if (isDeleting || phase.equals("Failed")) {
@@ -133,9 +135,23 @@ final class VmSnapshotPlayer implements AutoCloseable {
     }
     if (!attempts.containsKey(uid)) {
       report(vmPath, Map.of("snapshotInProgress", id.name()));
+      freeze(vm, true);
       attempts.put(uid, begin(snapshot, vm));
     }
     return finish(path, Objects.requireNonNull(attempts.get(uid)));
+  }
+
+  /** Only a guest with an agent is frozen. */
+  private void freeze(JsonNode vm, boolean isFrozen) throws IOException, InterruptedException {
+    String namespace = vm.at("/metadata/namespace").asText();
+    String name = vm.at("/metadata/name").asText();
+    if (view.vmis
+        .get(namespace, name)
+        .filter(vmi -> KubeVirt.has(vmi, "AgentConnected"))
+        .isPresent()) {
+      var status = Collections.singletonMap("fsFreezeStatus", isFrozen ? "frozen" : null);
+      ok(ClusterApi.await(api.merge(KubeVirt.vmiPath(namespace, name), Map.of("status", status))));
+    }
   }
 
   private Attempt begin(JsonNode snapshot, JsonNode vm) throws IOException, InterruptedException {

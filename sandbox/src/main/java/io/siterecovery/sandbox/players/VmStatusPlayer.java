@@ -106,7 +106,7 @@ final class VmStatusPlayer implements WorkQueue.Work {
       return "Terminating";
     }
     if (vmi.isEmpty()) {
-      return "Stopped";
+      return problem.map(Problem::printable).filter("Provisioning"::equals).orElse("Stopped");
     }
     if (KubeVirt.isFinal(vmi.get())) {
       // KubeVirt requests the restart before it shows the VM as stopped.

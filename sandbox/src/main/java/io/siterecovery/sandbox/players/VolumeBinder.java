@@ -3,6 +3,7 @@ package io.siterecovery.sandbox.players;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -113,13 +114,28 @@ final class VolumeBinder {
             .filter(v -> v.getSpec().getClaimRef() != null || name != null)
             .map(v -> new Disk(claim, v));
     if (disk.isPresent()) {
-      return isBound(disk.get()) || bind(disk.get());
+      return isBound(disk.get()) ? expand(disk.get()) : bind(disk.get());
     }
     if (name != null && !name.isEmpty()) {
       return true;
     }
     boolean unset = claim.getStatus() == null || claim.getStatus().getPhase() == null;
     return !unset || all(List.of(mergePvc(claim, "/status", phase("Pending"))));
+  }
+
+  /** Grows a LINSTOR volume to the size that its PVC requests, as the CSI resizer does. */
+  private boolean expand(Disk disk) throws IOException, InterruptedException {
+    Quantity wanted = disk.claim().getSpec().getResources().getRequests().get("storage");
+    Quantity present = disk.claim().getStatus().getCapacity().get("storage");
+    if (!disk.driver().equals(Disk.LINSTOR)
+        || wanted == null
+        || present == null
+        || wanted.compareTo(present) <= 0) {
+      return true;
+    }
+    Map<String, ?> size = Map.of("capacity", Map.of("storage", wanted));
+    return ClusterApi.await(mergeVolume(disk.volume(), "", Map.of("spec", size)))
+        && ClusterApi.await(mergePvc(disk.claim(), "/status", Map.of("status", size)));
   }
 
   /** Sets a volume to Available, or to Released after its PVC is deleted. */

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Simulates KubeVirt, CSI, the node controller and DRBD's agents on one cluster. An event only
+ * Simulates KubeVirt, CDI, CSI, the node controller and DRBD's agents on one cluster. An event only
  * identifies the object to reconcile; all decisions follow from the current state.
  */
 public final class WorkloadPlayers implements AutoCloseable {
@@ -36,6 +36,9 @@ public final class WorkloadPlayers implements AutoCloseable {
 
   /** VMI annotation that gives its guest a working guest agent. */
   public static final String AGENT = "sandbox.siterecovery.trilio.io/guest-agent";
+
+  /** On a DataVolume: while it is {@code held} or {@code failing}, CDI does not finish. */
+  public static final String POPULATION = "sandbox.siterecovery.trilio.io/population";
 
   private static final Logger log = LoggerFactory.getLogger(WorkloadPlayers.class);
 
@@ -68,6 +71,7 @@ public final class WorkloadPlayers implements AutoCloseable {
   private final LinstorCsi csi;
   private final JobPlayer jobPlayer;
   private final QuorumTaints taints;
+  private final Optional<CdiPlayer> cdi;
   private final DrbdHosts.Listener hardware = new Hardware();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
@@ -104,6 +108,10 @@ public final class WorkloadPlayers implements AutoCloseable {
     storage = new WorkQueue("storage", 4, timer, new StorageWork(binder));
     taints = new QuorumTaints(api, view, drbd, this.machines);
     nodes = new WorkQueue("nodes", 2, timer, new NodePlayer(site, api, view, drbd));
+    cdi =
+        drbd instanceof DrbdWorld world
+            ? Optional.of(new CdiPlayer(api, view, world, this.machines, timer))
+            : Optional.empty();
     jobPlayer = new JobPlayer(api, view);
     jobs = new WorkQueue("jobs", 2, timer, jobPlayer);
     endpoints = new WorkQueue("endpoints", 2, timer, new EndpointPlayer(api, view));
@@ -191,6 +199,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     timer.shutdownNow();
     List.of(vms, statuses, storage, nodes, jobs, endpoints, fills).forEach(WorkQueue::close);
     jobPlayer.close();
+    cdi.ifPresent(CdiPlayer::close);
     snapshots.ifPresent(VmSnapshotPlayer::close);
     view.close();
     api.close();
@@ -205,6 +214,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                 () -> {
                   List.of(vms, statuses, storage, nodes, jobs, endpoints, fills)
                       .forEach(WorkQueue::open);
+                  cdi.ifPresent(CdiPlayer::start);
                   log.atInfo().addKeyValue("site", site).log("simulators started");
                 });
     every(1, consoles::tick);
@@ -226,6 +236,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                   if (now && !responded) {
                     log.atInfo().addKeyValue("site", site).log("the API server is reachable again");
                     view.restart();
+                    cdi.ifPresent(CdiPlayer::restart);
                     snapshots.ifPresent(VmSnapshotPlayer::restart);
                   }
                   responded = now;
