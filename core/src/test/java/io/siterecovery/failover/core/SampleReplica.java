@@ -48,6 +48,7 @@ public final class SampleReplica {
     public DiskState disk = DiskState.UP_TO_DATE;
     public ReplicationState replication = ReplicationState.ESTABLISHED;
     public boolean client;
+    public boolean twoPrimaries;
     public long outOfSync;
     public boolean verifyNeeded;
     public boolean newer;
@@ -150,7 +151,7 @@ public final class SampleReplica {
         0L,
         List.of(volume),
         "C",
-        false,
+        link.twoPrimaries,
         up && !link.writesInFlight,
         link.lastInSync);
   }

@@ -326,6 +326,33 @@ class DrbdRepairsTest extends GroupScene {
     assertThat(due()).isEmpty();
   }
 
+  @Test
+  void a_link_that_was_dropped_over_allow_two_primaries_is_connected_if_no_write_is_at_stake() {
+    one.role = Role.PRIMARY;
+    one.open = true;
+    SampleReplica.Link out = one.to("n2").down(ConnectionState.STAND_ALONE);
+    SampleReplica.Link back = two.to("n1").down(CONNECTING);
+    out.generation = SampleReplica.WROTE_AFTER_FAILOVER;
+    back.generation = SampleReplica.WROTE_NOTHING;
+    assertThat(due()).as("an administrator may have disconnected it").isEmpty();
+    out.twoPrimaries = true;
+    assertThat(due()).as("the options still differ").isEmpty();
+    back.twoPrimaries = true;
+    assertThat(due()).containsExactly("on n1: drbdadm connect pvc-1:n2");
+    back.connection = ConnectionState.STAND_ALONE;
+    assertThat(due())
+        .containsExactly("on n2: drbdadm connect pvc-1:n1", "on n1: drbdadm connect pvc-1:n2");
+
+    back.generation = SampleReplica.WROTE_ALONE;
+    assertThat(due()).as("the standby replica has writes of its own").isEmpty();
+    back.generation = null;
+    assertThat(due()).as("it may have").isEmpty();
+    back.generation = SampleReplica.WROTE_NOTHING;
+    two.role = Role.PRIMARY;
+    two.open = true;
+    assertThat(due()).as("it would be a second Primary").isEmpty();
+  }
+
   private List<String> due() {
     replication = replication(one.report(), two.report(), three.report());
     return new DrbdRepairs(observe()).due().stream().map(DrbdCommand::text).toList();

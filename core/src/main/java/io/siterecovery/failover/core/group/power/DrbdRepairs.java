@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.repair.MismatchedLinks;
 import io.siterecovery.failover.core.repair.StuckReplicas;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,11 @@ public final class DrbdRepairs {
       return List.of();
     }
     List<DrbdCommand> due =
-        Stream.of(frozenSources(ownership.get()), leftoverPrimaries(), staleLinks())
+        Stream.of(
+                frozenSources(ownership.get()),
+                leftoverPrimaries(),
+                staleLinks(),
+                mismatchedLinks(ownership.get()))
             .flatMap(List::stream)
             .toList();
     return due.isEmpty() || isHandsOff(ownership.get()) ? List.of() : due;
@@ -49,6 +54,12 @@ public final class DrbdRepairs {
         || observed.frozenBy().isPresent()
         || (ownership.lock().isEmpty()
             && observed.definition().filter(Definition::paused).isPresent());
+  }
+
+  private List<DrbdCommand> mismatchedLinks(Ownership ownership) {
+    return ownership.lock().isEmpty() && ownership.owner() instanceof Owner.At(var active)
+        ? MismatchedLinks.connects(observed.replication(), active, observed.now())
+        : List.of();
   }
 
   /** A storage driver may promote a node before the VM opens the disk, so such a node is kept. */
