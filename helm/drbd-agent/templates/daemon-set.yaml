@@ -15,7 +15,8 @@ spec:
     spec:
       serviceAccountName: drbd-agent
       enableServiceLinks: false
-      {{- if .Values.hostNetwork }}
+      {{- /* DRBD accepts connect and disconnect only from the network namespace in which it runs. */}}
+      {{- if or .Values.hostNetwork .Values.drbdActions }}
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}

@@ -17,7 +17,7 @@ defaultAddCapabilities: []
 allowPrivilegedContainer: false
 allowPrivilegeEscalation: {{ not (not .Values.drbdActions) }}
 readOnlyRootFilesystem: true
-allowHostNetwork: {{ .Values.hostNetwork }}
+allowHostNetwork: {{ or .Values.hostNetwork .Values.drbdActions }}
 allowHostPorts: false
 allowHostPID: false
 allowHostIPC: false

@@ -1892,6 +1892,7 @@ components:
             - "Enabled"
             - "Disabled"
             - "NoAccess"
+            - "OtherNetwork"
         drbdVersion:
           type: "string"
           description: "Version of the node's DRBD kernel module; absent if unknown"

@@ -20,7 +20,7 @@ answer_once() {
     END { exit whole ? rc : 20 }' <&3 3>&-
 }
 
-ask "${0##*/}" "$@"
+ask "@PROGRAM@" "$@"
 [ "$mode" = stream ] || answer_once
 
 case " $* " in

@@ -52,6 +52,7 @@ public final class DrbdAgent implements AutoCloseable {
   private final RemovedNodeCleaner goneNodes;
   private final Optional<NodeGuard> guard;
   private final GenerationPoller generations;
+  private final NetworkProbe network;
   private final Optional<NodeActions> actions;
   private final Optional<ActionTopic> requests;
 
@@ -83,6 +84,7 @@ public final class DrbdAgent implements AutoCloseable {
             loop::later,
             publisher::sendHeartbeat);
     this.generations = new GenerationPoller(config, commands, this::publish);
+    this.network = new NetworkProbe(config, commands);
     this.actions = config.actions().map(this::actions);
     this.requests =
         actions.map(
@@ -128,6 +130,9 @@ public final class DrbdAgent implements AutoCloseable {
     readHistory();
     goneNodes.start();
     requests.ifPresent(ActionTopic::start);
+    if (actions.isPresent()) {
+      loop.every(config.statisticsInterval(), () -> network.poll(supervisor.view()));
+    }
   }
 
   /** Stops the child process and discards records that Kafka has not accepted. */
@@ -292,10 +297,14 @@ public final class DrbdAgent implements AutoCloseable {
 
   private StatePublisher.Report report() {
     return new StatePublisher.Report(
-        supervisor.versions().words(),
-        supervisor.health(),
-        unparsed.total(),
-        requests.map(ActionTopic::support).orElse(ActionSupport.DISABLED));
+        supervisor.versions().words(), supervisor.health(), unparsed.total(), actionSupport());
+  }
+
+  private ActionSupport actionSupport() {
+    ActionSupport support = requests.map(ActionTopic::support).orElse(ActionSupport.DISABLED);
+    return support == ActionSupport.ENABLED && network.isInOtherNetwork()
+        ? ActionSupport.OTHER_NETWORK
+        : support;
   }
 
   /**

@@ -74,8 +74,7 @@ record Drbdsetup(List<String> command, String node, Duration timeout) {
         if (process.exitValue() != 0) {
           throw new Failure(
               arguments,
-              "exited with code %d: %s"
-                  .formatted(process.exitValue(), text.strip().lines().findFirst().orElse("")),
+              "exited with code %d: %s".formatted(process.exitValue(), oneLine(text)),
               false);
         }
         return text;
@@ -86,5 +85,10 @@ record Drbdsetup(List<String> command, String node, Duration timeout) {
       Thread.currentThread().interrupt();
       throw new Failure(arguments, "was interrupted", true);
     }
+  }
+
+  /** The first line is often only "Invalid configuration request", and the cause follows it. */
+  private static String oneLine(String output) {
+    return output.strip().replaceAll("\\s*\\R\\s*", " ");
   }
 }

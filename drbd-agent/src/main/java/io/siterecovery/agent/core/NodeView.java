@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -41,6 +42,9 @@ public final class NodeView {
    */
   public record Changes(
       Map<String, Optional<DrbdResourceState>> states, Set<String> demoted, boolean reconfigured) {}
+
+  /** A connection of a resource, with the node ID of its peer. */
+  public record Link(String resource, int peer) {}
 
   /** The effect of a line, for the reader of the stream. */
   public enum Reading {
@@ -238,6 +242,20 @@ public final class NodeView {
    */
   public boolean takeNeedsRecheck() {
     return table.takeNeedsRecheck();
+  }
+
+  /** One connection for each address, without its port, that DRBD uses on this node. */
+  public Map<String, Link> linksByLocalAddress() {
+    Map<String, Link> links = new HashMap<>();
+    for (String name : table.names()) {
+      Objects.requireNonNull(table.resource(name))
+          .peers
+          .forEach(
+              (id, peer) ->
+                  peer.localAddresses()
+                      .forEach(address -> links.putIfAbsent(address, new Link(name, id))));
+    }
+    return links;
   }
 
   public UnknownTokens unknown() {

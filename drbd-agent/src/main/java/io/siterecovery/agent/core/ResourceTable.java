@@ -51,6 +51,11 @@ public final class ResourceTable {
     Peer(String name) {
       this.name = name;
     }
+
+    /** The local end of each path, without its port. */
+    List<String> localAddresses() {
+      return paths.keySet().stream().map(both -> both.replaceFirst("(:\\d+)? .*", "")).toList();
+    }
   }
 
   private final Map<String, Resource> resources = new TreeMap<>();

@@ -7,7 +7,12 @@ public enum ActionSupport implements DrbdWord {
   /** The site's owner has switched actions off. */
   DISABLED("Disabled"),
   /** The agent cannot read the site's action topic. */
-  NO_ACCESS("NoAccess");
+  NO_ACCESS("NoAccess"),
+  /**
+   * DRBD uses another network namespace, so the agent can run no action that connects or
+   * disconnects a replica.
+   */
+  OTHER_NETWORK("OtherNetwork");
 
   private final String word;
 

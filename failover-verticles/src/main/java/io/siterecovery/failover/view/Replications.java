@@ -398,6 +398,7 @@ final class Replications {
                   case ENABLED -> AgentActions.ENABLED;
                   case DISABLED -> AgentActions.DISABLED;
                   case NO_ACCESS -> AgentActions.NO_ACCESS;
+                  case OTHER_NETWORK -> AgentActions.OTHER_NETWORK;
                 })
         .orElse(AgentActions.UNSUPPORTED);
   }

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.AgentBeat;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
@@ -8,6 +9,7 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Freshness;
@@ -169,6 +171,11 @@ public final class SiteLiveness {
         !agents.isEmpty() && missing.size() + old.size() == agents.size(),
         agents.values().stream()
             .flatMap(agent -> Stream.ofNullable(agent.drbdVersion()))
+            .collect(Collectors.toSet()),
+        agents.entrySet().stream()
+            .filter(
+                agent -> Word.of(ActionSupport.OTHER_NETWORK).equals(agent.getValue().actions()))
+            .map(Map.Entry::getKey)
             .collect(Collectors.toSet()));
   }
 

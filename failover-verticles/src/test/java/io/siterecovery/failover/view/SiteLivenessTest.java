@@ -15,12 +15,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.SiteHealth;
@@ -126,6 +128,20 @@ class SiteLivenessTest {
     var site = requireNonNull(status.sites()).getFirst();
     assertThat(site.verdict()).isEqualTo("Healthy");
     assertThat(site.warnings()).singleElement().asString().startsWith("DRBD 9.3.3 can lose");
+  }
+
+  @Test
+  void an_agent_that_could_not_repair_a_split_brain_is_a_warning_beforehand() {
+    reachable(SOURCE.name(), true);
+    reachable(TARGET.name(), true);
+    RoutedBeat apart =
+        new RoutedBeat(
+            1, NOW, "run-1", 1, true, null, "Following", Word.of(ActionSupport.OTHER_NETWORK));
+    view.applyHeartbeats(new RoutedBeats(TARGET.name(), "site", Map.of("n2", apart)));
+    assertThat(diagnosed(TARGET, NOW).warnings())
+        .singleElement()
+        .asString()
+        .contains("cannot repair a split brain on n2", "hostNetwork: true");
   }
 
   @Test

@@ -7,8 +7,7 @@ import java.util.function.Predicate;
 /** {@code connect} and {@code disconnect} on one node. */
 final class ConnectionCommands {
 
-  private static final String CONFIGURED =
-      "Failure: (125) Device has a net-config (use disconnect first)";
+  static final String CONFIGURED = "Failure: (125) Device has a net-config (use disconnect first)";
 
   /**
    * Connects to these peers. DRBD refuses that for each connection that is not StandAlone, and

@@ -33,6 +33,9 @@ public final class ControlServer implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ControlServer.class);
 
+  /** The drbdsetup of a pod that is not in the host network. It is installed beside drbdsetup. */
+  public static final String IN_POD_NETWORK = "drbdsetup-in-pod-network";
+
   /** Runs {@code drbdsetup events2}, the only command that does not answer at once. */
   public interface Streams {
 
@@ -79,10 +82,11 @@ public final class ControlServer implements AutoCloseable {
               .replace("@SECRET@", secret)
               .replace("@NODE@", node);
       Path home = Files.createDirectories(dir.resolve(node)).toAbsolutePath();
-      for (String program : List.of("drbdsetup", "drbdadm", "drbdmeta", "linstor")) {
+      for (String program :
+          List.of("drbdsetup", IN_POD_NETWORK, "drbdadm", "drbdmeta", "linstor")) {
         // A stand-in of the same node may be starting from the old file now.
         Path fresh = Files.createTempFile(home, program, ".new");
-        Files.writeString(fresh, text);
+        Files.writeString(fresh, text.replace("@PROGRAM@", program));
         Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwx------"));
         Files.move(fresh, home.resolve(program), StandardCopyOption.ATOMIC_MOVE);
       }
@@ -125,7 +129,7 @@ public final class ControlServer implements AutoCloseable {
       String node = words.get(1);
       List<String> arguments = words.subList(5, words.size());
       boolean events = !arguments.isEmpty() && arguments.getFirst().equals("events2");
-      if (words.get(4).equals("drbdsetup") && events) {
+      if (words.get(4).startsWith("drbdsetup") && events) {
         Optional<Output> result =
             streams.events2(node, arguments.subList(1, arguments.size()), in, out);
         if (result.isPresent()) {

@@ -55,7 +55,8 @@ final class DrbdCommand {
     if (command.equals("show") && json) {
       return document(world, node, DrbdJson::show);
     }
-    return DrbdsetupActions.run(world, node, arguments);
+    return DrbdsetupActions.run(
+        world, node, arguments, program.equals(ControlServer.IN_POD_NETWORK));
   }
 
   /** A command that a user types, with its options and resource. */

@@ -21,14 +21,29 @@ final class DrbdsetupActions {
       Set.of("--discard-my-data", "--discard-my-data=yes", "--discard-my-data=no");
   private static final Map<String, Syntax> COMMANDS =
       Map.of(
-          "primary", new Syntax(0, FORCE),
-          "secondary", new Syntax(0, FORCE),
-          "disconnect", new Syntax(1, FORCE),
-          "connect", new Syntax(1, DISCARD),
-          "net-options", new Syntax(1, Set.of("--protocol=A", "--protocol=C")),
-          "verify", new Syntax(2, Set.of("--start=0")),
-          "invalidate-remote", new Syntax(2, Set.of("--reset-bitmap=no")),
-          "get-gi", new Syntax(2, Set.of()));
+          "primary",
+          new Syntax(0, FORCE),
+          "secondary",
+          new Syntax(0, FORCE),
+          "disconnect",
+          new Syntax(1, FORCE),
+          "connect",
+          new Syntax(1, DISCARD),
+          "del-path",
+          new Syntax(1, Set.of()),
+          "net-options",
+          new Syntax(1, Set.of("--protocol=A", "--protocol=C")),
+          "verify",
+          new Syntax(2, Set.of("--start=0")),
+          "invalidate-remote",
+          new Syntax(2, Set.of("--reset-bitmap=no")),
+          "get-gi",
+          new Syntax(2, Set.of()));
+
+  /** The commands that DRBD accepts only from the network namespace of the connection. */
+  private static final Set<String> OF_NETWORK = Set.of("connect", "disconnect", "del-path");
+
+  private static final String INVALID = "Failure: (162) Invalid configuration request";
 
   private final DrbdAdmin admin;
   private final String node;
@@ -44,8 +59,12 @@ final class DrbdsetupActions {
     this.numbers = words.stream().skip(2).map(Integer::valueOf).toList();
   }
 
-  static Output run(DrbdWorld world, String node, List<String> arguments) {
-    List<String> words = arguments.stream().filter(a -> !a.startsWith("-")).toList();
+  /**
+   * @param inPodNetwork whether the caller's network namespace is not that of DRBD's connections
+   */
+  static Output run(DrbdWorld world, String node, List<String> arguments, boolean inPodNetwork) {
+    List<String> words =
+        arguments.stream().filter(a -> !a.startsWith("-") && !a.startsWith("ipv4:")).toList();
     List<String> options = arguments.stream().filter(a -> a.startsWith("-")).toList();
     Syntax syntax = words.isEmpty() ? null : COMMANDS.get(words.getFirst());
     if (syntax == null
@@ -59,7 +78,10 @@ final class DrbdsetupActions {
     if (!world.hasModule(node)) {
       return DrbdCommand.absent(world, node);
     }
-    return new DrbdsetupActions(world.admin(), node, words, options).run(words.getFirst());
+    DrbdsetupActions actions = new DrbdsetupActions(world.admin(), node, words, options);
+    return inPodNetwork && OF_NETWORK.contains(words.getFirst())
+        ? actions.refuseOtherNetwork(words.getFirst())
+        : actions.run(words.getFirst());
   }
 
   private Output run(String command) {
@@ -77,9 +99,31 @@ final class DrbdsetupActions {
           case "verify" -> onVolume(l -> l.owner.resource.resyncs.verify(l.owner, l::equals));
           case "invalidate-remote" ->
               onVolume(l -> l.owner.resource.resyncs.copyMarked(l.owner, l::equals));
+          case "del-path" ->
+              onLink(
+                  l ->
+                      invalid(
+                          l.standAlone
+                              ? "no such path"
+                              : "Can not delete last path, use disconnect first!"));
           default -> onLink(this::setProtocol);
         };
     return DrbdCommand.respond(resource, refusal);
+  }
+
+  /** {@code connect} first checks that the connection is StandAlone. */
+  private Output refuseOtherNetwork(String command) {
+    return DrbdCommand.respond(
+        resource,
+        onLink(
+            link ->
+                command.equals("connect") && !link.standAlone
+                    ? Optional.of(ConnectionCommands.CONFIGURED)
+                    : invalid("connection assigned to a different network namespace")));
+  }
+
+  private static Optional<String> invalid(String why) {
+    return Optional.of(INVALID + "\nadditional info from kernel:\n" + why);
   }
 
   private Optional<String> setProtocol(PeerLink link) {
@@ -118,12 +162,7 @@ final class DrbdsetupActions {
 
   private Optional<String> onLink(Function<PeerLink, Optional<String>> command) {
     return admin.administer(
-        node,
-        resource,
-        replica ->
-            link(replica)
-                .map(command)
-                .orElse(Optional.of("Failure: (162) Invalid configuration request")));
+        node, resource, replica -> link(replica).map(command).orElse(Optional.of(INVALID)));
   }
 
   /** The model has one state for all volumes of a link, so the last volume stands for them. */

@@ -33,6 +33,7 @@ import io.siterecovery.events.drbd.Generation;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.sandbox.kafka.SiteTopicReader.Seen;
+import io.siterecovery.sandbox.players.ControlServer;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.ResourceDefinition;
 import io.siterecovery.sandbox.players.ResourceDefinition.OnNoQuorum;
@@ -102,11 +103,20 @@ class DrbdActionsIT {
     topic = new SiteTopicReader(cluster.kafka.adminProperties(), STATES);
     for (String node : List.of(HOME, DR)) {
       cluster.addNode(node);
+    }
+    startAgents("drbdsetup");
+  }
+
+  private static void startAgents(String program) throws IOException {
+    agents.forEach(DrbdAgent::close);
+    agents.clear();
+    for (String node : List.of(HOME, DR)) {
+      Path drbdsetup = Path.of(drbd.drbdsetupCommand(node, dir).getFirst()).resolveSibling(program);
       AgentConfig config =
           new AgentConfig(
               node,
               AgentCluster.SITE,
-              drbd.drbdsetupCommand(node, dir),
+              List.of(drbdsetup.toString()),
               cluster.kafka.clientProperties("agents", "secret"),
               Duration.ofMillis(200),
               Duration.ofMillis(500));
@@ -196,6 +206,22 @@ class DrbdActionsIT {
 
     result(send(RELEASE_FROZEN_SOURCE, frozen, Expected.NOTHING, "prod", "shop"), SUCCEEDED);
     assertThat(drbd.isFrozen(HOME, "pvc-frozen")).isFalse();
+  }
+
+  @Test
+  @Order(5)
+  void agents_in_the_pod_network_say_so_beforehand_and_quote_the_whole_refusal() throws Exception {
+    String before = state(DR, "pvc-split", _ -> true).incarnation();
+    assertThat(drbd.run(DR, List.of("drbdadm", "disconnect", "pvc-split")).exitCode()).isZero();
+    startAgents(ControlServer.IN_POD_NETWORK);
+    awaitSupport(ActionSupport.OTHER_NETWORK);
+
+    DrbdResourceState alone = state(DR, "pvc-split", state -> !state.incarnation().equals(before));
+    assertThat(
+            result(send(CONNECT, alone, Expected.NOTHING, "prod", "shop"), ActionOutcome.FAILED)
+                .message())
+        .endsWith(
+            "Invalid configuration request additional info from kernel: connection assigned to a different network namespace");
   }
 
   private static DrbdActionRequest startDiscard(Generation kept) throws Exception {

@@ -40,6 +40,8 @@ public final class AgentActionCheck {
       case ENABLED, DISABLED -> "has them disabled; " + UPGRADE;
       case NO_ACCESS ->
           "cannot read its action topic; allow its Kafka user to read and describe dr-_actions.<site id>";
+      case OTHER_NETWORK ->
+          "cannot reconnect replicas, because DRBD uses another network namespace; run the agents and the LINSTOR satellites with hostNetwork: true";
     };
   }
 

@@ -73,7 +73,7 @@ public final class LinstorChecks {
       warnings.add(
           "LINSTOR satellites use the pod network ("
               + Finding.some(inspection.inPodNetwork())
-              + "), so they cannot replicate unless the sites share that network: set hostNetwork: true in a LinstorSatelliteConfiguration");
+              + "), so they cannot replicate unless the sites share that network, and node agents cannot repair a split brain: set hostNetwork: true in a LinstorSatelliteConfiguration");
     }
     if (!inspection.lockedOut().isEmpty()) {
       warnings.add(

@@ -23,7 +23,12 @@ class AgentActionCheckTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"DISABLED, n2 has them disabled", "NO_ACCESS, n2 cannot read", ", n2 is too old"})
+  @CsvSource({
+    "DISABLED, n2 has them disabled",
+    "NO_ACCESS, n2 cannot read",
+    "OTHER_NETWORK, n2 cannot reconnect replicas",
+    ", n2 is too old"
+  })
   void warns_with_the_cause(@Nullable ActionSupport support, String cause) {
     Finding finding = AgentActionCheck.of(List.of(ABLE, agent("n2", support))).orElseThrow();
     assertThat(finding.outcome()).isEqualTo(OnboardingPreflight.Outcome.WARNING);

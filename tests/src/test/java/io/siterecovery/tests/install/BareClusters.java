@@ -2,6 +2,7 @@ package io.siterecovery.tests.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.sandbox.players.ControlServer;
 import io.siterecovery.sandbox.players.Delays;
 import io.siterecovery.sandbox.quickstart.BareWorld;
 import io.siterecovery.tests.clusters.RealCluster;
@@ -109,12 +110,19 @@ final class BareClusters implements AutoCloseable {
 
   private ChartPods pods(int cluster, Path dir) throws IOException {
     Path files = Files.createDirectories(dir.resolve("pods-" + NAMES.get(cluster)));
-    return hold(new ChartPods(servers.get(cluster), podman, files, node -> drbd(node, files)));
+    return hold(
+        new ChartPods(
+            servers.get(cluster),
+            podman,
+            files,
+            (node, hostNetwork) -> drbd(node, hostNetwork, files)));
   }
 
   /** The stand-ins for a node's kernel; the image's user may run them. */
-  private List<String> drbd(String node, Path files) throws IOException {
-    Path drbdsetup = Path.of(world.drbd().drbdsetupCommand(node, files).getFirst());
+  private List<String> drbd(String node, boolean hostNetwork, Path files) throws IOException {
+    Path drbdsetup =
+        Path.of(world.drbd().drbdsetupCommand(node, files).getFirst())
+            .resolveSibling(hostNetwork ? "drbdsetup" : ControlServer.IN_POD_NETWORK);
     for (Path program : List.of(drbdsetup, drbdsetup.resolveSibling("drbdadm"))) {
       Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     }

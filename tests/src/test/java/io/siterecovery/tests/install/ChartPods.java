@@ -68,7 +68,7 @@ final class ChartPods implements AutoCloseable {
 
   /** The files and devices of a node that its pods see besides their image. */
   interface Devices {
-    List<String> mounts(String node) throws IOException;
+    List<String> mounts(String node, boolean hostNetwork) throws IOException;
   }
 
   private record Running(Pod pod, String template, Process process) {}
@@ -279,7 +279,8 @@ final class ChartPods implements AutoCloseable {
     arguments.addAll(files.mounts(pod));
     pull(pod, container.getImage());
     services.hosts(namespace).forEach(host -> arguments.add("--add-host=" + host));
-    for (String mount : node.isEmpty() ? List.<String>of() : devices.mounts(node)) {
+    boolean hostNetwork = Boolean.TRUE.equals(pod.getSpec().getHostNetwork());
+    for (String mount : node.isEmpty() ? List.<String>of() : devices.mounts(node, hostNetwork)) {
       arguments.add("--volume=" + mount + ":ro");
     }
     for (EnvVar variable : container.getEnv()) {

@@ -180,6 +180,9 @@ class ChartVariantsIT {
     assertThat(texts(security.at("/capabilities/add"))).containsExactly("NET_ADMIN", "SYS_ADMIN");
     assertThat(texts(ofKind(objects, "SecurityContextConstraints").path("allowedCapabilities")))
         .containsExactly("NET_ADMIN", "SYS_ADMIN");
+    assertThat(pod.path("hostNetwork").asBoolean()).as("for connect and disconnect").isTrue();
+    assertThat(ofKind(objects, "SecurityContextConstraints").path("allowHostNetwork").asBoolean())
+        .isTrue();
     assertThat(objects.toString())
         .contains("{\"name\":\"DRBD_ACTIONS\",\"value\":\"on\"}", "drbd-agent-actions");
     assertThat(rendered("drbd-agent", " -a security.openshift.io/v1").toString())

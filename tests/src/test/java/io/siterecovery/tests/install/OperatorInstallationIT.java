@@ -87,7 +87,7 @@ class OperatorInstallationIT {
             RealCluster.isAvailable()
                 ? RealCluster.start("cluster1", dir.resolve("cluster1"))
                 : EmbeddedCluster.start(vertx, "cluster1", dir.resolve("cluster1"));
-        ChartPods _ = new ChartPods(cluster, podman, dir, _ -> List.of())) {
+        ChartPods _ = new ChartPods(cluster, podman, dir, (_, _) -> List.of())) {
       HelmCli user = HelmCli.of(Release.HELM_3, dir, cluster.administrator("admin"));
       user.type("kubectl create namespace site-recovery");
       user.type("kubectl apply -f resource-model/crds/drbd-volume-crd.yaml");

@@ -38,7 +38,10 @@ final class ReprotectMessages {
       case ReprotectCause.NotConnected c ->
           Message.of(Reason.NOT_CONNECTED, "the replicas of %s are not connected", c.group())
               .next(
-                  "check the replication network and DRBD's kernel log (dmesg) on the nodes listed, then run %s",
+                  "%s, then run %s",
+                  c.agentErrors().isEmpty()
+                      ? "check the replication network and DRBD's kernel log (dmesg) on the nodes listed"
+                      : "correct the error that the node agent reports",
                   Commands.reprotect(c.group()))
               .details(
                   Stream.concat(c.agentErrors().stream(), ReplicaMessages.of(c.issues()).stream())

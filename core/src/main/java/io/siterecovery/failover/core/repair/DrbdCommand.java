@@ -168,7 +168,7 @@ public record DrbdCommand(
   }
 
   public boolean agentCanRun() {
-    return action.isPresent() && replica.actions() == AgentActions.ENABLED;
+    return action.filter(replica.actions()::canRun).isPresent();
   }
 
   /** Why the node agent cannot run this command, or has not run it. */

@@ -11,7 +11,6 @@ import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdActionResult;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
@@ -67,7 +66,8 @@ public final class SplitBrainRepair {
 
   /** An agent that runs actions reports its UUIDs a moment after it has lost a peer. */
   public boolean maySoonBeDecided() {
-    return isUndecided() && undecided.stream().allMatch(r -> r.actions() == AgentActions.ENABLED);
+    return isUndecided()
+        && undecided.stream().allMatch(r -> r.actions().canRun(DrbdAction.DISCARD_DIVERGED_DATA));
   }
 
   /** The whole repair, in the order in which an administrator runs it. */

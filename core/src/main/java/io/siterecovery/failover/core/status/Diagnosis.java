@@ -4,6 +4,7 @@ import io.siterecovery.events.drbd.DrbdVersions;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.status.HealthChecks.Links;
+import io.siterecovery.model.UserText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -92,10 +93,23 @@ public record Diagnosis(
         healthChecks(checks, agentsReporting, outage),
         checks.api().readError(),
         outage,
-        DrbdVersions.warning(checks.modules().versions()).stream().toList(),
+        warnings(checks.modules()),
         outage.isEmpty()
             && apparent != SiteHealth.SITE_DOWN
             && hasJustBecomeUnreachable(checks, now));
+  }
+
+  private static List<String> warnings(HealthChecks.Modules modules) {
+    List<String> warnings = new ArrayList<>();
+    DrbdVersions.warning(modules.versions()).ifPresent(warnings::add);
+    if (!modules.inOtherNetwork().isEmpty()) {
+      warnings.add(
+          "node agents cannot repair a split brain on %s, because DRBD uses another network namespace there. Run the agents and the LINSTOR satellites with hostNetwork: true"
+              .formatted(
+                  UserText.names(
+                      modules.inOtherNetwork().stream().sorted().toList(), node -> node)));
+    }
+    return List.copyOf(warnings);
   }
 
   private static boolean hasJustBecomeUnreachable(HealthChecks checks, Instant now) {

@@ -29,7 +29,7 @@ public record HealthChecks(
         api,
         agents,
         links,
-        new Modules(Set.of(), Set.of(), false, Set.of()),
+        new Modules(Set.of(), Set.of(), false, Set.of(), Set.of()),
         Optional.empty());
   }
 
@@ -40,11 +40,16 @@ public record HealthChecks(
    * @param versions of the loaded modules
    */
   public record Modules(
-      Set<String> missing, Set<String> old, boolean noneUsable, Set<String> versions) {
+      Set<String> missing,
+      Set<String> old,
+      boolean noneUsable,
+      Set<String> versions,
+      Set<String> inOtherNetwork) {
     public Modules {
       missing = Set.copyOf(missing);
       old = Set.copyOf(old);
       versions = Set.copyOf(versions);
+      inOtherNetwork = Set.copyOf(inOtherNetwork);
     }
   }
 

@@ -80,8 +80,17 @@ class AgentActionsTest extends FailoverScene {
     assertThat(reason(waiting)).contains("only for a Failover with force: true");
   }
 
+  @Test
+  void an_agent_in_another_network_than_drbd_still_promotes() {
+    theSiteIsLost();
+    target.actions = AgentActions.OTHER_NETWORK;
+    assertThat(requested(awaiting(Kind.CONFIRMED_EMERGENCY))).hasSize(1);
+  }
+
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ENABLED")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"ENABLED", "OTHER_NETWORK"})
   void the_command_is_printed_with_the_reason_if_the_agent_cannot_act(AgentActions actions) {
     theSiteIsLost();
     target.actions = actions;
@@ -91,7 +100,7 @@ class AgentActionsTest extends FailoverScene {
     assertThat(reason(waiting))
         .contains(
             switch (actions) {
-              case MANUAL, ENABLED -> "spec.drbdActions: Manual";
+              case MANUAL, ENABLED, OTHER_NETWORK -> "spec.drbdActions: Manual";
               case DISABLED -> "n2: DRBD actions are disabled";
               case NO_ACCESS -> "n2: the node agent cannot read the Kafka topic";
               case UNSUPPORTED -> "n2: the node agent is too old";

@@ -70,6 +70,13 @@ class SplitBrainTest extends GroupScene {
   }
 
   @Test
+  void an_agent_in_another_network_than_drbd_is_not_asked_to_repair() {
+    returned.actions = AgentActions.OTHER_NETWORK;
+    assertThat(shown("Reprotecting").message())
+        .contains("another network namespace", "--discard-my-data");
+  }
+
+  @Test
   void without_agent_actions_a_suspended_former_primary_is_released_first() {
     returned.actions = AgentActions.MANUAL;
     returned.role = Role.PRIMARY;
