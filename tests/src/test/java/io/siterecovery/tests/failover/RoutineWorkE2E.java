@@ -28,8 +28,8 @@ class RoutineWorkE2E {
   private static final String NAMESPACE = "production";
   private static final String VOLUMES = "{.spec.template.spec.volumes[*].name}";
 
-  /** Longer than the control plane takes to confirm that agents are down. */
-  private static final Duration RESTART = Duration.ofSeconds(8);
+  /** Longer than the reports of an agent count as current. */
+  private static final Duration RESTART = Duration.ofSeconds(15);
 
   private static final String DATA_VOLUME =
       """
