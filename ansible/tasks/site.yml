@@ -16,4 +16,6 @@
       clusterName: "{{ cluster }}"
       kafka: {caSecret: "{{ kafka.caSecret if kafka is defined else kafka_ca_secret or (kept.kafka | default({})).caSecret | default('') }}"}
       # Only one release can own a CRD. On a cluster with both charts, that is site-recovery.
-      crds: {install: "{{ (kept.crds | default({})).install | default(not (two_clusters and cluster_role == 'dr')) }}"}
+      crds:
+        install: "{{ (kept.crds | default({})).install | default(not (two_clusters and cluster_role == 'dr')) }}"
+        drbdOperator: "{{ deployment_model == 'drbd-operator' or (kept.crds | default({})).drbdOperator | default(false) }}"

@@ -170,13 +170,13 @@ public record Inspection(
             .read("/apis/" + ApiGroups.CANONICAL + "/" + ApiGroups.VERSION)
             .map(response -> resources(response, ApiGroups.CANONICAL))
             .otherwise(Set.of());
-    List<Future<Set<String>>> admission =
-        Stream.of("v1", "v1beta1")
+    List<Future<Set<String>>> others =
+        Stream.of(ADMISSION + "/v1", ADMISSION + "/v1beta1", ResourceKind.DRBD_VOLUME.apiVersion())
             .map(
                 served ->
                     cluster
-                        .read("/apis/" + ADMISSION + "/" + served)
-                        .map(response -> resources(response, ADMISSION))
+                        .read("/apis/" + served)
+                        .map(response -> resources(response, served.split("/", 2)[0]))
                         .otherwise(Set.of()))
             .toList();
     Future<List<JsonNode>> classes =
@@ -194,7 +194,7 @@ public record Inspection(
         uid,
         await(version).path("gitVersion").asText(),
         apiGroups,
-        union(await(ours), admission),
+        union(await(ours), others),
         denied,
         provisioners(await(classes)),
         await(ahead),

@@ -270,7 +270,7 @@ public final class OnboardingPreflight {
 
   private static Finding storage(Reachable inspection, String declared) {
     boolean linstor = inspection.provisioners().contains(LinstorClass.PROVISIONER);
-    boolean operator = inspection.groups().contains(ApiGroups.DRBD);
+    boolean operator = inspection.resources().contains("drbdvolumes." + ApiGroups.DRBD);
     boolean found = declared.equals(DRBD_OPERATOR) ? operator : linstor;
     if (found) {
       return ok(Check.STORAGE, declared);
@@ -286,7 +286,10 @@ public final class OnboardingPreflight {
         Check.STORAGE,
         declared
             + " is declared as the storage model but is not installed"
-            + (others.isEmpty() ? "" : "; found: " + String.join(", ", others)));
+            + (others.isEmpty() ? "" : "; found: " + String.join(", ", others))
+            + (declared.equals(DRBD_OPERATOR)
+                ? ". Upgrade the chart drbd-agent with --set crds.drbdOperator=true, which installs the CRD of DRBDVolumes"
+                : ""));
   }
 
   private static Finding definitions(Set<String> resources) {

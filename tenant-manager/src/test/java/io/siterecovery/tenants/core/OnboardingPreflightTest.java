@@ -183,6 +183,28 @@ class OnboardingPreflightTest {
   }
 
   @Test
+  void the_drbd_operator_needs_the_crd_of_its_volumes_and_not_just_their_api_group() {
+    assertThat(operatorStorage("drbdioprotectionrequests.drbd.io").message())
+        .contains("--set crds.drbdOperator=true");
+    assertThat(operatorStorage("drbdvolumes.drbd.io").outcome()).isEqualTo(Outcome.OK);
+  }
+
+  private static Finding operatorStorage(String resource) {
+    Reachable site =
+        new Reachable(
+            UID,
+            "v1.34.1",
+            Set.of("drbd.io"),
+            Set.of(resource),
+            List.of(),
+            LINSTOR,
+            Optional.empty(),
+            AGENTS,
+            Linstor.UNKNOWN);
+    return finding(OnboardingPreflight.evaluate(site, null, "drbd-operator", NOW), Check.STORAGE);
+  }
+
+  @Test
   void warns_if_linstor_cannot_serve_both_sites() {
     assertThat(outcome(evaluate(SOUND), Check.LINSTOR)).isEqualTo(Outcome.OK);
     Finding lost = linstor(List.of("a/b"), List.of(), List.of(), List.of());
