@@ -63,11 +63,15 @@ export default function NodeDialog({ node, site }: { node: string; site: Site })
     return !!ended?.every(hasSucceeded);
   };
   const submit = async () => {
-    if (failover.vms && !started.current) {
-      const earlier = new Set(state.failovers.map((one) => one.name));
+    // After a refused restart, the user may choose to fail the remaining groups over too.
+    const before = started.current ?? {
+      groups: [] as string[],
+      earlier: new Set(state.failovers.map((one) => one.name)),
+    };
+    const added = (forecasts ?? []).filter((one) => wouldStart(one, true) && !before.groups.includes(one.group.id));
+    if (added.length) {
       await startAll(failover.start);
-      const groups = (forecasts ?? []).filter((one) => wouldStart(one, true)).map((one) => one.group.id);
-      started.current = { groups, earlier };
+      started.current = { ...before, groups: [...before.groups, ...added.map((one) => one.group.id)] };
     }
     if (!staying.length) return;
     // The taint would restart these VMs too, on the data that made a failover necessary.
