@@ -272,6 +272,22 @@ class ChartVariantsIT {
     assertThat(resources.at("/limits/memory").asText()).isEqualTo(expected);
   }
 
+  @Test
+  void every_pod_that_a_failover_needs_leaves_a_failed_node_quickly() throws Exception {
+    String values = " --set kafka.bootstrapServers= --set 'tolerations[0].key=own'";
+    assertThat(rendered("site-recovery", values))
+        .filteredOn(object -> object.path("kind").asText().equals("Deployment"))
+        .hasSize(3)
+        .allSatisfy(
+            deployment ->
+                assertThat(deployment.at("/spec/template/spec/tolerations"))
+                    .map(one -> one.path("key").asText() + " " + one.path("tolerationSeconds"))
+                    .containsExactly(
+                        "node.kubernetes.io/not-ready 15",
+                        "node.kubernetes.io/unreachable 15",
+                        "own "));
+  }
+
   private static List<String> texts(JsonNode list) {
     return list.valueStream().map(JsonNode::asText).toList();
   }
