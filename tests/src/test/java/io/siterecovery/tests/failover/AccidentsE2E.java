@@ -10,8 +10,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.sandbox.players.ResourceDefinition.Options;
+import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
+import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -68,11 +72,25 @@ class AccidentsE2E {
     String old = in.primary.field("pvc", claim, NAMESPACE, "{.spec.volumeName}");
     ObjectNode vm = manifest("vm", "again");
     ObjectNode pvc = manifest("pvc", claim);
+    ObjectNode pv = manifest("pv", old);
 
     in.primary.ok("delete", "vm/again", "pvc/" + claim, "-n", NAMESPACE);
     awaitFinding("again is missing. If you just create it again");
     assertThat(pgctl.type("explain mistake").text()).contains("new, empty disks");
-    pvc.withObject("/spec").remove("volumeName");
+    in.world
+        .drbd()
+        .resources()
+        .create(
+            "pvc-fresh",
+            1L << 30,
+            List.of("cluster1-node1", "cluster2-node1"),
+            new Options(Protocol.C, Quorum.OFF));
+    pv.withObject("/metadata").put("name", "pvc-fresh");
+    pv.withObject("/spec").remove("nodeAffinity");
+    pv.withObject("/spec/csi").put("volumeHandle", "pvc-fresh");
+    pv.withObject("/spec/claimRef").retain("kind", "namespace", "name");
+    in.primary.apply(pv.toString());
+    pvc.withObject("/spec").put("volumeName", "pvc-fresh");
     in.primary.apply(pvc.toString());
     in.primary.apply(vm.toString());
     awaitFinding("is in the Released PersistentVolume " + old + " on cluster1");

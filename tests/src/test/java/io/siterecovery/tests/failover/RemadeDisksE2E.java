@@ -75,6 +75,8 @@ class RemadeDisksE2E {
     in.dr.apply(failover(CANONICAL, NAMESPACE, VM + "-back", VM, "primary"));
     completes(in.dr, NAMESPACE, VM + "-back");
     assertThat(drbd.isOpen(HERE, "pvc-now")).isTrue();
+    // Its finding would otherwise stay in the shared world.
+    in.primary.ok("delete", "pv", "pvc-before");
   }
 
   /** The claim in which KubeVirt keeps the state of the VM's TPM since its last migration. */
