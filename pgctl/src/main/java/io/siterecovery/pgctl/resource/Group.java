@@ -306,8 +306,7 @@ public record Group(
 
   /** Why the first of these VMs that is not protected is not; empty if the status lists none. */
   public Optional<String> whyUnprotected(List<String> vms) {
-    return Stream.ofNullable(status().unprotected())
-        .flatMap(List::stream)
+    return Objects.requireNonNullElse(status().unprotected(), List.<UnprotectedVm>of()).stream()
         .filter(vm -> vms.contains(vm.name()))
         .map(UnprotectedVm::message)
         .findFirst();

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -153,7 +154,9 @@ class DownNodesTest extends GroupScene {
                                                     0L))))
                         .toArray(Replication.NodeReport[]::new))
                 .withReady(
-                    source.nodes.byName().get("a1") instanceof NodeFact node && node.ready()
+                    Optional.ofNullable(source.nodes.byName().get("a1"))
+                            .filter(NodeFact::ready)
+                            .isPresent()
                         ? Set.of("a1")
                         : Set.of());
   }
