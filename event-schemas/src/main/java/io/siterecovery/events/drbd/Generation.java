@@ -16,11 +16,19 @@ public record Generation(String currentUuid, String bitmapUuid, long writtenKib)
     return bitmapUuid.chars().anyMatch(digit -> digit != '0') && !bitmapUuid.equals(currentUuid);
   }
 
-  /** Whether both nodes have written since the generation that they last shared. */
+  /**
+   * Whether both nodes have written since the generation that they last shared.
+   *
+   * <p>DRBD 9.3.3 can keep a bitmap UUID after a resync. That node then writes without starting a
+   * new generation, so the shared generation is still its current one. DRBD takes it for the older
+   * node and reports no split brain, and a plain {@code connect} would overwrite its writes.
+   *
+   * @param other the node whose data is to be kept
+   */
   public boolean divergedFrom(Generation other) {
     return hasOwnWrites()
         && other.hasOwnWrites()
-        && bitmapUuid.equals(other.bitmapUuid)
+        && (bitmapUuid.equals(other.bitmapUuid) || bitmapUuid.equals(other.currentUuid))
         && !currentUuid.equals(other.currentUuid);
   }
 }

@@ -16,6 +16,17 @@ class GenerationTest {
     assertThat(WROTE.divergedFrom(idle)).isFalse();
   }
 
+  /** Recorded on DRBD 9.3.3, after a site loss, a failback, and writes at both sites. */
+  @Test
+  void a_survivor_that_wrote_without_starting_a_generation_has_diverged() {
+    Generation returned = new Generation("1B4E29930238FC8A", "94089347F8C4958A", 69951);
+    Generation survivor = new Generation("94089347F8C4958A", "2F86C883EC9162B0", 149097);
+    assertThat(returned.divergedFrom(survivor)).isTrue();
+    assertThat(survivor.divergedFrom(returned)).as("a resync keeps the newer one's data").isFalse();
+    assertThat(returned.divergedFrom(new Generation("94089347F8C4958A", "0".repeat(16), 0)))
+        .isFalse();
+  }
+
   @Test
   void two_new_generations_on_a_shared_one_have_diverged() {
     assertThat(WROTE.divergedFrom(new Generation("CCCCCCCCCCCCCCCC", SHARED, 4))).isTrue();
