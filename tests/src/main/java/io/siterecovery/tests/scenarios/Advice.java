@@ -30,8 +30,8 @@ record Advice(Trial trial) {
 
   /** The command that repairs a group. It can also be part of a sentence, and span two lines. */
   static Optional<String> repairIn(String status, String group) {
-    String command = "pgctl (reprotect %s -n [a-z0-9-]+( --discard)?)";
-    return Pattern.compile(command.formatted(Pattern.quote(group)))
+    return Pattern.compile(
+            "pgctl (reprotect " + Pattern.quote(group) + " -n [a-z0-9-]+( --discard)?)")
         .matcher(status.replaceAll("\\s+", " "))
         .results()
         .map(found -> found.group(1))
