@@ -62,6 +62,10 @@ public final class Commands {
     return "kubectl taint node %s %s-".formatted(node, OutOfService.TAINT);
   }
 
+  public static String listPods(String namespace, String node) {
+    return "kubectl get pods -n %s --field-selector spec.nodeName=%s".formatted(namespace, node);
+  }
+
   public static String describeNode(String node) {
     return "kubectl describe node " + node;
   }

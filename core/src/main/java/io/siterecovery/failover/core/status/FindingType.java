@@ -32,6 +32,7 @@ enum FindingType {
 
   // A recovery would fail.
   SPLIT_BRAIN_SUSPECTED("SplitBrainSuspected", Finding.CRITICAL, Trait.BLOCKS),
+  SECOND_PRIMARY("SecondPrimary", Finding.WARNING, Trait.BLOCKS),
   RETURNING("Returning", Finding.WARNING),
   REPLICA_NODE_LOST("ReplicaNodeLost", Finding.WARNING, Trait.BLOCKS),
   OUT_OF_SERVICE("OutOfService", Finding.WARNING, Trait.BLOCKS),

@@ -45,6 +45,7 @@ public final class GroupFindings {
    * @param rebuilding the progress of each disk that a replaced site lacks
    * @param outOfService nodes that are ready, and still have the taint
    * @param unprotectedDisks a sentence about each disk that a failover would leave behind
+   * @param secondPrimaries a sentence about each disk that is also open at the standby site
    * @param storageFails whether a fault of its storage keeps a VM from writing
    * @param excused the reasons of the warnings that routine work explains
    */
@@ -59,6 +60,7 @@ public final class GroupFindings {
       List<Replication.Host> outOfService,
       List<String> unprotectedDisks,
       List<DoubleWriter> doubleWriters,
+      List<String> secondPrimaries,
       boolean storageFails,
       Set<String> excused,
       List<ReplacedDisk> replacedDisks,
@@ -175,6 +177,7 @@ public final class GroupFindings {
     availability(active, standby);
     notRecovered(active);
     splitBrain(active);
+    secondPrimaries(standby);
     replication(standby);
     readiness(standby);
     DiskFindings.replaced(group, context.replacedDisks()).ifPresent(found::add);
@@ -300,6 +303,17 @@ public final class GroupFindings {
                     && vm.ranAtBothSites().restarted()
                     && vm.ranAtBothSites().at().plus(DOUBLE_RUN_WARNING).isAfter(context.now()))
         .ifPresent(found::add);
+  }
+
+  private void secondPrimaries(String standby) {
+    if (!context.secondPrimaries().isEmpty() && context.doubleWriters().isEmpty()) {
+      found.add(
+          raise(
+                  FindingType.SECOND_PRIMARY,
+                  "a disk is also open on %s, and a write there would corrupt it"
+                      .formatted(standby))
+              .withDetails(context.secondPrimaries()));
+    }
   }
 
   private void replication(String standby) {

@@ -469,6 +469,7 @@ class DeploymentFindingsTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 true,
                 Set.of(),
                 replaced,

@@ -399,6 +399,7 @@ public final class GroupReport {
                             member -> Validation.unprotectedDisks(observed, site, member).stream()))
             .toList(),
         new DoubleWriters(observed).all(),
+        TwoPrimaries.openAtStandby(observed),
         validations
             .activeSite()
             .filter(

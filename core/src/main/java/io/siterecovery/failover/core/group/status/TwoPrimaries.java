@@ -1,8 +1,10 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
@@ -33,6 +35,36 @@ final class TwoPrimaries {
                     .filter(TwoPrimaries::isFencedReactively)
                     .flatMap(site -> remark(observed, activeSite, site).stream()))
         .toList();
+  }
+
+  /**
+   * A sentence about each disk that is open at the standby site while it is connected to a Primary.
+   * Any pod that names the PVC causes that, and the fence stops only VMs.
+   */
+  static List<String> openAtStandby(GroupObservation observed) {
+    return observed.activeSite().stream()
+        .flatMap(
+            active ->
+                observed.replication().reports().stream()
+                    .filter(report -> !report.cluster().equals(active)))
+        .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
+        .filter(TwoPrimaries::isSecondPrimary)
+        .map(
+            report ->
+                "%s is open on %s. To find the pod, %s"
+                    .formatted(
+                        observed.replication().disksOf(report.state().resource()),
+                        report.node(),
+                        Commands.runOn(
+                            report.cluster(),
+                            Commands.listPods(observed.group().namespace(), report.node()))))
+        .toList();
+  }
+
+  private static boolean isSecondPrimary(NodeReport report) {
+    return report.state().role().is(Role.PRIMARY)
+        && report.state().volumes().stream().noneMatch(v -> Boolean.FALSE.equals(v.open()))
+        && report.state().peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
   }
 
   private static boolean isFencedReactively(Site site) {
