@@ -165,7 +165,8 @@ final class PossibleRequests {
         /* attachments= */ choose.rarelyOneOf(List.of("csi-1")),
         /* locked= */ choose.rarelyOneOf(List.of("vm")),
         /* primaries= */ choose.rarelyOneOf(List.of(DEMOTE)),
-        /* hostsConfirmedLost= */ hostLost && choose.either());
+        /* hostsConfirmedLost= */ hostLost && choose.either(),
+        /* alive= */ hostLost && choose.either() ? Set.of("n1") : Set.of());
   }
 
   private Diagnosis diagnosis(ClusterId site) {
