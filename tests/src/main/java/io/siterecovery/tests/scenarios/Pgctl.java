@@ -24,16 +24,6 @@ final class Pgctl {
   /** A failover stops VMs and then starts them, and each may take the time limit. */
   private static final int WAITS_IN_A_COMMAND = 2;
 
-  private static final String CUT_OFF =
-      """
-      apiVersion: v1
-      kind: Config
-      current-context: isolated
-      contexts: [{name: isolated, context: {cluster: isolated, user: nobody}}]
-      clusters: [{name: isolated, cluster: {server: "https://127.0.0.1:%d"}}]
-      users: [{name: nobody, user: {token: none}}]
-      """;
-
   private final Session session;
   private final Path folder;
   private final Clusters clusters;
@@ -89,7 +79,17 @@ final class Pgctl {
       // Writing through the link would overwrite the user's kubeconfig.
       Files.delete(file);
       Files.writeString(
-          file, CUT_OFF.formatted(deadEnd.getLocalPort()), StandardOpenOption.CREATE_NEW);
+          file,
+          """
+      apiVersion: v1
+      kind: Config
+      current-context: isolated
+      contexts: [{name: isolated, context: {cluster: isolated, user: nobody}}]
+      clusters: [{name: isolated, cluster: {server: "https://127.0.0.1:%d"}}]
+      users: [{name: nobody, user: {token: none}}]
+      """
+              .formatted(deadEnd.getLocalPort()),
+          StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

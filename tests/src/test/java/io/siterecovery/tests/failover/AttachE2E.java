@@ -53,34 +53,6 @@ class AttachE2E {
         volumeName: NAME
       """;
 
-  private static final String VM =
-      """
-      apiVersion: kubevirt.io/v1
-      kind: VirtualMachine
-      metadata: {name: %s, namespace: default}
-      spec:
-        runStrategy: Always
-        template:
-          spec:
-            domain: {devices: {disks: [{name: root, disk: {}, shareable: true}]}}
-            volumes: [{name: root, persistentVolumeClaim: {claimName: %s}}]
-      """;
-
-  private static final String DRIVER =
-      """
-      apiVersion: v1
-      kind: Pod
-      metadata:
-        name: linstor-csi-controller
-        namespace: piraeus-datastore
-        labels: {app.kubernetes.io/component: linstor-csi-controller}
-      spec:
-        containers:
-          - name: linstor-csi
-            image: quay.io/piraeusdatastore/piraeus-csi:v1.12.0
-            args: [--csi-endpoint=unix:///csi/csi.sock, %s]
-      """;
-
   @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
 
   private final FailoverWorld in;
@@ -226,7 +198,19 @@ class AttachE2E {
             new Options(Protocol.C, Quorum.OFF));
     in.primary.apply(DISK.replace("NAME", name));
     for (String vm : vms) {
-      in.primary.apply(VM.formatted(vm, name));
+      in.primary.apply(
+          """
+      apiVersion: kubevirt.io/v1
+      kind: VirtualMachine
+      metadata: {name: %s, namespace: default}
+      spec:
+        runStrategy: Always
+        template:
+          spec:
+            domain: {devices: {disks: [{name: root, disk: {}, shareable: true}]}}
+            volumes: [{name: root, persistentVolumeClaim: {claimName: %s}}]
+      """
+              .formatted(vm, name));
     }
   }
 
@@ -316,7 +300,21 @@ class AttachE2E {
 
   private static void restartDriver(Kubectl site, String flag) {
     site.ok("delete", "pod", CONTROLLER, "-n", PIRAEUS, "--force");
-    site.apply(DRIVER.formatted(flag));
+    site.apply(
+        """
+      apiVersion: v1
+      kind: Pod
+      metadata:
+        name: linstor-csi-controller
+        namespace: piraeus-datastore
+        labels: {app.kubernetes.io/component: linstor-csi-controller}
+      spec:
+        containers:
+          - name: linstor-csi
+            image: quay.io/piraeusdatastore/piraeus-csi:v1.12.0
+            args: [--csi-endpoint=unix:///csi/csi.sock, %s]
+      """
+            .formatted(flag));
     setReady(site, CONTROLLER, true);
   }
 

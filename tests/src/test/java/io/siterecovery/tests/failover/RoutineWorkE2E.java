@@ -31,11 +31,6 @@ class RoutineWorkE2E {
   /** Longer than the reports of an agent count as current. */
   private static final Duration RESTART = Duration.ofSeconds(15);
 
-  private static final String DATA_VOLUME =
-      """
-      {"metadata": {"name": "%s", "annotations": {"%s": "held"%s}},
-       "spec": {"source": %s,
-                "storage": {"storageClassName": "linstor-geo", "resources": {"requests": {"storage": "1Gi"}}}}}""";
   private static final String IMMEDIATE =
       ", \"cdi.kubevirt.io/storage.bind.immediate.requested\": \"true\"";
 
@@ -278,7 +273,11 @@ class RoutineWorkE2E {
   }
 
   private static String dataVolume(String name, String annotations, String source) {
-    return DATA_VOLUME.formatted(name, WorkloadPlayers.POPULATION, annotations, source);
+    return """
+      {"metadata": {"name": "%s", "annotations": {"%s": "held"%s}},
+       "spec": {"source": %s,
+                "storage": {"storageClassName": "linstor-geo", "resources": {"requests": {"storage": "1Gi"}}}}}"""
+        .formatted(name, WorkloadPlayers.POPULATION, annotations, source);
   }
 
   private void createVm(String name, String root) {
