@@ -87,6 +87,15 @@ class SimulationSeedsTest {
         "Completed: .*Data loss: (unknown|none if|at least|at most the)");
   }
 
+  /** Most faults end before verification gives up, so few other schedules get there. */
+  @Test
+  void a_planned_failover_is_rolled_back_if_its_data_cannot_be_verified() {
+    holds(
+        1,
+        Set.of(FaultKind.REPLICATION, FaultKind.NODES, FaultKind.STANDALONE),
+        "cannot verify that \\S+ has all the data");
+  }
+
   /**
    * @param lines patterns that lines of the trace must match, in this order
    */

@@ -66,7 +66,6 @@ class SimulationTest {
     assertThat(tally.ended("Completed DryRun")).isGreaterThan(schedules / 50);
     assertThat(tally.ended("Failed Cancelled")).isGreaterThan(schedules / 100);
     assertThat(tally.ended("Failed SourceDidNotStop")).isPositive();
-    assertThat(tally.ended("Failed DataNotProven")).isPositive();
   }
 
   private static void whenSitesAreLost(int schedules) {
