@@ -1,5 +1,7 @@
 package io.siterecovery.sandbox.kafka;
 
+import io.siterecovery.agent.KubernetesAccess;
+import java.util.HashMap;
 import static io.siterecovery.events.drbd.ActionOutcome.REFUSED;
 import static io.siterecovery.events.drbd.ActionOutcome.RUNNING;
 import static io.siterecovery.events.drbd.ActionOutcome.SUCCEEDED;
@@ -83,6 +85,7 @@ class DrbdActionsIT {
 
   @TempDir static Path dir;
   private static final List<DrbdAgent> agents = new ArrayList<>();
+  private static final Map<String, KubernetesAccess> access = new HashMap<>();
   private static AgentCluster cluster;
   private static DrbdWorld drbd;
   private static SiteTopicReader topic;
@@ -103,6 +106,7 @@ class DrbdActionsIT {
     topic = new SiteTopicReader(cluster.kafka.adminProperties(), STATES);
     for (String node : List.of(HOME, DR)) {
       cluster.addNode(node);
+      access.put(node, cluster.access(node));
     }
     startAgents("drbdsetup");
   }
@@ -120,7 +124,7 @@ class DrbdActionsIT {
               cluster.kafka.clientProperties("agents", "secret"),
               Duration.ofMillis(200),
               Duration.ofMillis(500));
-      agents.add(new DrbdAgent(config.withActions(cluster.access(node))));
+      agents.add(new DrbdAgent(config.withActions(Objects.requireNonNull(access.get(node)))));
       agents.getLast().start();
     }
   }

@@ -115,7 +115,10 @@ class SecondFaultE2E {
         Files.writeString(
             folder.resolve("dr.kubeconfig"),
             run("kubeconfig cluster2 --hours 1").replaceFirst("The token expires at .*", ""));
-    run("deployment replace-credential prod --site cluster2 --file " + shortLived);
+    assertThat(run("deployment replace-credential prod --site cluster2 --file " + shortLived))
+        .as("the site had rejected nothing, so nothing shows that it accepts this")
+        .contains("To check that the site accepts it")
+        .doesNotContain("✓");
     await()
         .atMost(TIMEOUT)
         .until(

@@ -353,29 +353,6 @@ class DrbdRepairsTest extends GroupScene {
     assertThat(due()).as("it would be a second Primary").isEmpty();
   }
 
-  @Test
-  void a_disk_that_a_pod_holds_open_at_the_standby_site_is_reported() {
-    one.role = Role.PRIMARY;
-    one.open = true;
-    two.to("n1").role = Role.PRIMARY;
-    assertThat(secondPrimaries()).isEmpty();
-    two.role = Role.PRIMARY;
-    two.open = true;
-    assertThat(secondPrimaries())
-        .singleElement()
-        .asString()
-        .endsWith(
-            "is open on n2. To find the pod, run on cluster2: kubectl get pods -n production --field-selector spec.nodeName=n2");
-  }
-
-  private List<String> secondPrimaries() {
-    replication = replication(one.report(), two.report(), three.report());
-    return requireNonNull(statuses().getFirst().status().findings()).stream()
-        .filter(finding -> finding.reason().equals("SecondPrimary"))
-        .flatMap(finding -> finding.details().stream())
-        .toList();
-  }
-
   private List<String> due() {
     replication = replication(one.report(), two.report(), three.report());
     return new DrbdRepairs(observe()).due().stream().map(DrbdCommand::text).toList();

@@ -1,5 +1,11 @@
 package io.siterecovery.failover.core.group;
 
+import java.util.List;
+import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.events.drbd.Role;
+import static java.util.Objects.requireNonNull;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.peer;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
@@ -31,6 +37,32 @@ class TwoPrimariesTest extends GroupScene {
   void where_a_policy_refuses_the_start_there_is_nothing_to_report() {
     target.fenceHolds = Optional.of(true);
     assertThat(ready()).doesNotContain("two primaries");
+  }
+
+  @Test
+  void a_disk_that_a_pod_holds_open_at_the_standby_site_is_reported() {
+    SampleReplica active = new SampleReplica(SOURCE, "n1", "n2");
+    SampleReplica standby = new SampleReplica(TARGET, "n2", "n1");
+    active.role = Role.PRIMARY;
+    active.open = true;
+    standby.to("n1").role = Role.PRIMARY;
+    assertThat(secondPrimaries(active, standby)).isEmpty();
+
+    standby.role = Role.PRIMARY;
+    standby.open = true;
+    assertThat(secondPrimaries(active, standby))
+        .singleElement()
+        .asString()
+        .endsWith(
+            "is open on n2. To find the pod, run on cluster2: kubectl get pods -n production --field-selector spec.nodeName=n2");
+  }
+
+  private List<String> secondPrimaries(SampleReplica active, SampleReplica standby) {
+    replication = replication(active.report(), standby.report());
+    return requireNonNull(statuses().getFirst().status().findings()).stream()
+        .filter(finding -> finding.reason().equals("SecondPrimary"))
+        .flatMap(finding -> finding.details().stream())
+        .toList();
   }
 
   private String ready() {
