@@ -80,12 +80,12 @@ final class Replications {
     return replication
         .withOutOfService(nodes(sites, replication, Replications::isOutOfService))
         .withReady(nodes(sites, replication, NodeFact::ready))
-        .withWitnesses(witnesses(sites, replication))
+        .withSignsOfLife(signsOfLife(sites, replication))
         .withOmitted(from.map(active -> omitted(active, sites, ownership)).orElse(List.of()));
   }
 
   /** Reading every disk of the deployment is costly, so it is done only for a node in doubt. */
-  private List<NodeReport> witnesses(List<Site> sites, Replication replication) {
+  private List<NodeReport> signsOfLife(List<Site> sites, Replication replication) {
     List<String> inDoubt =
         replication
             .hosts()

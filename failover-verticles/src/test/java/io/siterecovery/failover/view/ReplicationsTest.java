@@ -179,7 +179,7 @@ class ReplicationsTest {
         new RoutedDrbdState(TARGET.name(), "site2", 2, NOW, other));
     assertThat(replication().isConnectedTo("n1", NOW)).isTrue();
     assertThat(replication().isConnectedTo("n1", NOW.plusSeconds(11)))
-        .as("the witness is silent too")
+        .as("the peer is silent too")
         .isFalse();
   }
 

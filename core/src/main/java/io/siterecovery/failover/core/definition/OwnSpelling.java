@@ -8,7 +8,7 @@ import io.siterecovery.model.definition.Tolerations;
 import java.util.Set;
 
 /**
- * Keeps a sync from rewriting the parts of a VM that nobody has edited.
+ * Keeps a sync from rewriting the parts of a VM that have not been edited.
  *
  * <p>Two VMs are compared in the form of a copy, in which a DataVolume is a PVC and KubeVirt's own
  * annotations are missing. A merge patch replaces a list as a whole, so the patch for one new disk

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  *     node.kubernetes.io/out-of-service}, according to an API server that is reachable now
  * @param ready those that are Ready, according to such an API server
  * @param omitted disks that may hold data, and that their VM would start without after a failover
- * @param witnesses reports on other disks of the deployment that show a connection to one of these
+ * @param signsOfLife reports on other disks of the deployment that show a connection to one of these
  *     nodes whose own agent is silent
  */
 public record Replication(
@@ -44,7 +44,7 @@ public record Replication(
     Set<String> outOfService,
     Set<String> ready,
     List<GroupVolume> omitted,
-    List<NodeReport> witnesses) {
+    List<NodeReport> signsOfLife) {
 
   public Replication {
     volumes = byResource(volumes);
@@ -54,7 +54,7 @@ public record Replication(
     outOfService = Set.copyOf(outOfService);
     ready = Set.copyOf(ready);
     omitted = List.copyOf(omitted);
-    witnesses = List.copyOf(witnesses);
+    signsOfLife = List.copyOf(signsOfLife);
   }
 
   public Replication(
@@ -249,7 +249,7 @@ public record Replication(
             outOfService,
             ready,
             omitted.stream().filter(v -> !vms.contains(v.vm())).toList(),
-            witnesses);
+            signsOfLife);
   }
 
   /** The nodes of both sites that have these disks, or that DRBD lists as peers. */
@@ -262,27 +262,27 @@ public record Replication(
 
   public Replication withOutOfService(Set<String> nodes) {
     return new Replication(
-        volumes, reports, removed, unreportedPeers, nodes, ready, omitted, witnesses);
+        volumes, reports, removed, unreportedPeers, nodes, ready, omitted, signsOfLife);
   }
 
   public Replication withOmitted(List<GroupVolume> disks) {
     return new Replication(
-        volumes, reports, removed, unreportedPeers, outOfService, ready, disks, witnesses);
+        volumes, reports, removed, unreportedPeers, outOfService, ready, disks, signsOfLife);
   }
 
   public Replication withReady(Set<String> nodes) {
     return new Replication(
-        volumes, reports, removed, unreportedPeers, outOfService, nodes, omitted, witnesses);
+        volumes, reports, removed, unreportedPeers, outOfService, nodes, omitted, signsOfLife);
   }
 
-  public Replication withWitnesses(List<NodeReport> others) {
+  public Replication withSignsOfLife(List<NodeReport> others) {
     return new Replication(
         volumes, reports, removed, unreportedPeers, outOfService, ready, omitted, others);
   }
 
   /** Whether any disk of the deployment is connected to the node, which shows that it runs. */
   public boolean isConnectedTo(String node, Instant now) {
-    return Stream.concat(reports.stream(), witnesses.stream())
+    return Stream.concat(reports.stream(), signsOfLife.stream())
         .anyMatch(
             report -> report.isCurrentAt(now, Freshness.REPORT) && report.isConnectedTo(node));
   }
@@ -322,7 +322,7 @@ public record Replication(
         outOfService,
         ready,
         omitted.stream().filter(v -> vms.contains(v.vm())).toList(),
-        witnesses);
+        signsOfLife);
   }
 
   /** All resources of the VMs that use this one. */

@@ -128,7 +128,7 @@ class DownNodesTest extends GroupScene {
   void a_disk_of_another_group_that_is_connected_vouches_for_a_node() {
     List<Replication.NodeReport> connected = List.of(layout.replication().reports().getLast());
     layout.powerOff(DEATH);
-    adjust = all -> all.withWitnesses(connected);
+    adjust = all -> all.withSignsOfLife(connected);
     assertThat(problems()).extracting(Finding::reason).isNotEmpty().doesNotContain("HostLost");
     assertThat(decision().report().recheckAt()).contains(NOW.plusSeconds(5));
   }

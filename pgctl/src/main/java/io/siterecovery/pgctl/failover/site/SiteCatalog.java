@@ -121,7 +121,6 @@ final class SiteCatalog {
   /** A site recovery shows through the runs of its plans and its Failovers, unless it is halted. */
   void add(StoredRun run) {
     RecoveryRunSpec spec = run.spec();
-
     if (!Boolean.TRUE.equals(spec.dryRun())
         && !RecoveryRunSpec.TEST.equals(spec.type())
         && (!SiteRecoveries.includes(spec)

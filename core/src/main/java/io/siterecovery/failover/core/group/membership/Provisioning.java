@@ -59,7 +59,7 @@ public record Provisioning(String namespace) {
         && member.disks().stream().allMatch(disk -> willBeReplicated(member, disk));
   }
 
-  /** Any other disk fails validation now, so that nobody waits for an import that is of no use. */
+  /** Any other disk fails validation now, so that users do not wait for a useless import. */
   private static boolean willBeReplicated(Member member, Disk disk) {
     if (disk.isElsewhere()
         || disk.isLost()
@@ -147,7 +147,7 @@ public record Provisioning(String namespace) {
 
   /**
    * The PVCs that CDI has finished at the standby site after their VM failed over without them. The
-   * VM at the active site lacks them although nobody has removed them, so they must not be taken
+   * VM at the active site lacks them although no user has removed them, so they must not be taken
    * from the VM at the standby site.
    */
   public static Stream<String> finishedAfterFailover(Member standby, Member active) {

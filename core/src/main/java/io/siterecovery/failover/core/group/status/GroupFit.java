@@ -88,7 +88,6 @@ public record GroupFit(GroupObservation observed) {
   }
 
   private Optional<Storage.Volume> volume(Member.Disk disk, ClusterId site) {
-
     return disk.pv()
         .filter(pv -> CsiDriver.NAME.equals(pv.driver()))
         .map(PersistentVolumeFact::volumeHandle)

@@ -60,7 +60,7 @@ public final class GroupReport {
   private static final int MAX_WARNINGS = 256;
 
   /** The connections of other groups' disks do not wake a group. */
-  private static final Duration WITNESS_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration SIGNS_OF_LIFE_INTERVAL = Duration.ofSeconds(5);
 
   private final GroupObservation observed;
   private final List<ClusterId> sites;
@@ -481,9 +481,9 @@ public final class GroupReport {
 
   /** When the status may change without any event of the group. */
   public Optional<Instant> recheckAt() {
-    return observed.replication().witnesses().isEmpty()
+    return observed.replication().signsOfLife().isEmpty()
         ? routine.nextOverrun()
-        : Optional.of(observed.now().plus(WITNESS_INTERVAL));
+        : Optional.of(observed.now().plus(SIGNS_OF_LIFE_INTERVAL));
   }
 
   private static String healthValue(Health health) {
