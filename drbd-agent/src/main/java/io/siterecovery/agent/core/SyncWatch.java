@@ -105,10 +105,17 @@ final class SyncWatch {
       if (here == null
           || !here.is(Key.DISK, DiskState.UP_TO_DATE)
           || !there.is(Key.PEER_DISK, DiskState.UP_TO_DATE)
-          || !there.is(Key.REPLICATION, ReplicationState.ESTABLISHED)) {
+          || !getsWrites(there)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** An online verify does not hold back any write. */
+  private static boolean getsWrites(Attributes link) {
+    return link.is(Key.REPLICATION, ReplicationState.ESTABLISHED)
+        || link.is(Key.REPLICATION, ReplicationState.VERIFY_S)
+        || link.is(Key.REPLICATION, ReplicationState.VERIFY_T);
   }
 }

@@ -33,6 +33,16 @@ class SyncWatchTest {
   }
 
   @Test
+  void an_online_verify_ends_it_only_if_it_finds_a_difference() {
+    dump();
+    configure("C");
+    emit(T.plusSeconds(1), "change peer-device" + PEER + " volume:0 replication:VerifyS");
+    assertThat(peer().inSync()).isTrue();
+    emit(T.plusSeconds(90), "change peer-device" + PEER + " volume:0 out-of-sync:8");
+    assertThat(peer().lastInSyncAt()).isEqualTo(T.plusSeconds(90));
+  }
+
+  @Test
   void with_protocol_a_what_was_in_flight_is_known_only_from_the_figures() {
     dump();
     configure("A");

@@ -104,7 +104,7 @@ final class EmergencyAftermath {
   private String differing(List<BlockDifference> differences) {
     List<DrbdCommand> commands = differences.stream().map(BlockDifference::resync).toList();
     BlockDifference first = differences.getFirst();
-    return "%s: %s differ between %s, where the VM runs, and %s%s. Either copy may be corrupt, so check both nodes' disks (%s). To keep the VM's copy and overwrite the other, run %s"
+    return "%s: %s differ between %s, where the VM runs, and %s%s. A few blocks can differ harmlessly, after a resize or in swap space, but either copy may be corrupt, so check both nodes' disks (%s). To keep the VM's copy and overwrite the other, run %s"
         .formatted(
             observed.replication().disksOf(first.resource()),
             DataLossText.bytes(first.bytes()),
