@@ -203,6 +203,10 @@ public final class LinstorClient {
                 new Definition(found.path("resource_group_name").asText(), found.path("props")));
   }
 
+  public int volumeCount(String resource) {
+    return api.get(path(resource) + "/volume-definitions").size();
+  }
+
   public void createDefinition(
       String resource, String resourceGroup, Map<String, String> properties) {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
@@ -217,7 +221,7 @@ public final class LinstorClient {
     String from = path(snapshot.resource()) + "/snapshot-restore-";
     String name = ApiServer.segment("snapshot", snapshot.name());
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("to_resource", resource);
-    if (api.get(path(resource) + "/volume-definitions").isEmpty()) {
+    if (volumeCount(resource) == 0) {
       check(api.create(from + "volume-definition/" + name, request));
     }
     if (replicas(resource).isEmpty()) {

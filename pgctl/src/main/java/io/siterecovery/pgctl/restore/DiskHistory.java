@@ -71,6 +71,10 @@ record DiskHistory(
             origin -> {
               throw refusal("the volume of PVC " + disk.claim() + " " + origin.mismatch());
             });
+    // The handle of the first volume does not show that there are others.
+    if (linstor.volumeCount(disk.resource()) > 1) {
+      throw disk.inConsistencyGroup();
+    }
     Set<String> resources = new LinkedHashSet<>(List.of(disk.resource()));
     String recorded = current.properties().path(PREDECESSORS).asText();
     if (recorded.startsWith(key(vm))) {

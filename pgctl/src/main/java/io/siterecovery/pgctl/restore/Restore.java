@@ -75,7 +75,10 @@ final class Restore {
       table.row(
           point.time().toString(),
           Timestamps.ago(point.time()),
-          point.snapshots().size() + "/" + disks.size(),
+          point.snapshots().size()
+              + "/"
+              + disks.size()
+              + point.apart().map(", "::concat).orElse(""),
           !lacking.isEmpty()
               ? "Lacks " + String.join(", ", lacking)
               : isOnline ? "Ready" : "Offline");
@@ -191,6 +194,12 @@ final class Restore {
                 disk.claim()));
     table.lines().forEach(terminal::println);
     terminal.println("");
+    point
+        .apart()
+        .map(
+            "These snapshots were taken %s. They match each other only if the VM was stopped, or a guest agent had frozen its file systems."
+                ::formatted)
+        .ifPresent(terminal::warning);
     if (copyOnly) {
       terminal.sentence("", "", "Only the new PVCs are created. The VM is not changed.");
       return;

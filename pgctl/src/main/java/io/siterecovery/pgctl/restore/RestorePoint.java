@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.model.DurationText;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -81,6 +83,13 @@ record RestorePoint(Map<String, Snapshot> snapshots) {
     return Duration.between(
         times().min(Comparator.naturalOrder()).orElseThrow(),
         times().max(Comparator.naturalOrder()).orElseThrow());
+  }
+
+  /** For example "4 s apart"; empty for a single disk. */
+  Optional<String> apart() {
+    return snapshots.size() < 2
+        ? Optional.empty()
+        : Optional.of(DurationText.of(Math.ceilDiv(spread().toMillis(), 1000)) + " apart");
   }
 
   List<String> lacking(Collection<String> disks) {

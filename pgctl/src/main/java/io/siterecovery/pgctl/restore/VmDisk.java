@@ -66,11 +66,15 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
       throw refusal("PVC %s is not a LINSTOR volume. Leave it out with --disk".formatted(claim));
     }
     if (disk.resource().contains("/")) {
-      throw refusal(
-          "PVC %s shares its LINSTOR resource with other volumes, which would all go back. Leave it out with --disk"
-              .formatted(claim));
+      throw disk.inConsistencyGroup();
     }
     return disk;
+  }
+
+  Failure inConsistencyGroup() {
+    return refusal(
+        "PVC %s is in a consistency group, whose disks must go back together, and pgctl cannot restore such a group. Restore the VM from a backup of its guest"
+            .formatted(claim()));
   }
 
   private static boolean isReservedFor(JsonNode reference, JsonNode pvc) {

@@ -54,6 +54,13 @@ class RestorePointTest {
   }
 
   @Test
+  void a_point_of_several_disks_says_how_far_apart_they_are() {
+    assertThat(RestorePoint.of(Map.of("root", snapshots("0 86400"), "data", snapshots("4"))))
+        .extracting(point -> point.apart().orElse(""))
+        .containsExactly("4 s apart", "");
+  }
+
+  @Test
   void a_time_far_from_any_point_names_its_neighbors() {
     assertThatThrownBy(() -> select("2027-01-10T02:59Z", List.of("root")))
         .hasMessageEndingWith("2027-01-09T03:00:40Z and 2027-01-10T03:00:04Z");

@@ -414,7 +414,11 @@ public final class LinstorRest implements ProxiedService {
       return done(200);
     }
     ArrayNode volumes = JSON.arrayNode();
-    for (int number = 0; number < definitions.getOrDefault(resource, List.of()).size(); number++) {
+    List<Long> sizes =
+        drbd.resources().exists(resource)
+            ? drbd.resources().sizesKib(resource)
+            : definitions.getOrDefault(resource, List.of());
+    for (int number = 0; number < sizes.size(); number++) {
       volumes
           .addObject()
           .put("volume_number", number)

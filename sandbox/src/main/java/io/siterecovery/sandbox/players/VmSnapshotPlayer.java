@@ -41,10 +41,14 @@ final class VmSnapshotPlayer implements AutoCloseable {
   private record Saved(String volume, String resource) {}
 
   /**
+   * @param indications the state of the guest
    * @param error completes with LINSTOR's refusal, or empty
    */
   private record Attempt(
-      List<Saved> disks, List<String> excluded, CompletableFuture<String> error) {}
+      List<Saved> disks,
+      List<String> excluded,
+      List<String> indications,
+      CompletableFuture<String> error) {}
 
   private final ClusterApi api;
   private final ClusterView view;
@@ -195,6 +199,14 @@ final class VmSnapshotPlayer implements AutoCloseable {
     return new Attempt(
         disks,
         excluded,
+        view.vmis
+            .get(namespace, vm.at("/metadata/name").asText())
+            .map(
+                vmi ->
+                    List.of(
+                        KubeVirt.has(vmi, "AgentConnected") ? "GuestAgent" : "NoGuestAgent",
+                        "Online"))
+            .orElse(List.of()),
         CompletableFuture.supplyAsync(() -> take(uid, disks), Thread::startVirtualThread));
   }
 
@@ -231,6 +243,8 @@ final class VmSnapshotPlayer implements AutoCloseable {
                 true,
                 "creationTime",
                 Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                "indications",
+                attempt.indications(),
                 "snapshotVolumes",
                 Map.of(
                     "includedVolumes", attempt.disks().stream().map(Saved::volume).toList(),

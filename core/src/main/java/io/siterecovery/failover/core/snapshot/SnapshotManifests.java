@@ -17,8 +17,10 @@ import io.siterecovery.model.UserText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Writes and reads the VirtualMachineSnapshots of a schedule. They are its only stored state. */
 public final class SnapshotManifests {
@@ -114,7 +116,7 @@ public final class SnapshotManifests {
       int saved = status.at("/snapshotVolumes/includedVolumes").size();
       int disks = object.at("/metadata/annotations").path(DISKS).asInt(1);
       return saved >= disks
-          ? new Result(State.READY, "")
+          ? new Result(State.READY, disks > 1 ? whyNotFrozen(status) : "")
           : new Result(
               State.EMPTY,
               "KubeVirt saved %d of %s. Create a VolumeSnapshotClass for LINSTOR at that site"
@@ -129,6 +131,21 @@ public final class SnapshotManifests {
         error.isEmpty()
             ? "it did not finish in time. Check that the snapshot controller and LINSTOR's CSI controller are running"
             : error);
+  }
+
+  /** KubeVirt takes the disks one after another, so they match only if the guest wrote nothing. */
+  private static String whyNotFrozen(JsonNode status) {
+    Set<String> indications = new HashSet<>(status.findValuesAsText("indication"));
+    status.path("indications").forEach(one -> indications.add(one.asText()));
+    if (indications.contains("Paused")) {
+      return "";
+    }
+    if (indications.contains("NoGuestAgent")) {
+      return "no guest agent froze the file systems. Install the QEMU guest agent";
+    }
+    return indications.contains("QuiesceTimeout") || indications.contains("QuiesceFailed")
+        ? "the guest agent did not keep the file systems frozen. Check its log"
+        : "";
   }
 
   private static Optional<Instant> time(JsonNode text) {

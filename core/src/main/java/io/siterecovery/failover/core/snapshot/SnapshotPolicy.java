@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.snapshot;
 
+import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.ObservedGroup;
@@ -11,6 +12,7 @@ import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
 import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
@@ -174,7 +176,24 @@ public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int l
   }
 
   private List<Member> members() {
-    return withDisks(observed).stream().filter(vm -> !isOfDrbdOperator(vm)).toList();
+    return withDisks(observed).stream()
+        .filter(vm -> !isOfDrbdOperator(vm) && !hasConsistencyGroup(observed, vm))
+        .toList();
+  }
+
+  /**
+   * For one volume of a resource that has several, linstor-csi pauses the writes and takes a
+   * snapshot, and then fails without deleting it.
+   */
+  static boolean hasConsistencyGroup(GroupObservation observed, Member vm) {
+    return vm.disks().stream()
+        .flatMap(disk -> disk.pv().map(PersistentVolumeFact::volumeHandle).stream())
+        .map(VolumeHandle::of)
+        .anyMatch(
+            handle ->
+                handle.number() > 0
+                    || observed.replication().reportsOf(handle.resource()).stream()
+                        .anyMatch(report -> report.state().volumes().size() > 1));
   }
 
   /** The VMs at the active site that have something to save. */

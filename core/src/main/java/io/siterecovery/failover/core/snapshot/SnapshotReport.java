@@ -78,6 +78,14 @@ public final class SnapshotReport {
           "Unsupported",
           "KubeVirt cannot take snapshots of the DRBD Operator's disks, so none are taken. Remove spec.snapshots, and back the VMs up from inside their guests");
     }
+    List<Member> grouped =
+        vms.stream().filter(vm -> SnapshotPolicy.hasConsistencyGroup(observed, vm)).toList();
+    if (!grouped.isEmpty()) {
+      return problem(
+          "Unsupported",
+          "KubeVirt cannot take snapshots of disks in a consistency group, so none are taken of %s. Back these VMs up from inside their guests, and move them to a group without spec.snapshots"
+              .formatted(UserText.names(grouped, Member::name)));
+    }
     Optional<String> obstacle = observed.snapshots().obstacle();
     if (observed.activeSite().isEmpty()
         || (observed.snapshots().sites().isEmpty() && obstacle.isEmpty())) {
@@ -117,10 +125,26 @@ public final class SnapshotReport {
                   owed,
                   obstacle.map(": "::concat).orElse("")));
     }
-    return vms.stream().anyMatch(vm -> times(vm.name()).isEmpty())
-        ? pending()
+    return vms.stream().anyMatch(vm -> times(vm.name()).isEmpty()) ? pending() : current(vms);
+  }
+
+  private Condition current(List<Member> vms) {
+    List<Snapshot> unfrozen =
+        vms.stream()
+            .flatMap(vm -> of(vm.name()).filter(one -> one.state() == State.READY).limit(1))
+            .filter(last -> !last.problem().isEmpty())
+            .toList();
+    return unfrozen.isEmpty()
+        ? GroupConditions.condition(TYPE.type(), "True", "Current", "each VM has a recent snapshot")
         : GroupConditions.condition(
-            TYPE.type(), "True", "Current", "each VM has a recent snapshot");
+            TYPE.type(),
+            "True",
+            "NotFrozen",
+            "each VM has a recent snapshot, but the disks in those of %s may be from different times. In %s, %s"
+                .formatted(
+                    UserText.names(unfrozen, Snapshot::vm),
+                    unfrozen.getFirst().vm(),
+                    unfrozen.getFirst().problem()));
   }
 
   private static Condition unsuccessful(Snapshot last) {

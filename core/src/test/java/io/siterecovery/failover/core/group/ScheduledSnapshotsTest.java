@@ -207,6 +207,40 @@ class ScheduledSnapshotsTest extends GroupScene {
   }
 
   @Test
+  void a_disk_of_a_consistency_group_gets_no_snapshot() {
+    source.volumeHandle = "pvc-1/1";
+    assertThat(condition().reason()).isEqualTo("Unsupported");
+    assertThat(condition().message()).contains("consistency group");
+    assertThat(policy().due()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "2 | 'indications':['NoGuestAgent','Online'] | NotFrozen",
+        "2 | 'sourceIndications':[{'indication':'QuiesceTimeout'}] | NotFrozen",
+        "2 | 'indications':['GuestAgent','Online'] | Current",
+        "2 | 'indications':['NoGuestAgent','Online','Paused'] | Current",
+        "2 | 'indications':[] | Current",
+        "1 | 'indications':['NoGuestAgent','Online'] | Current"
+      },
+      quoteCharacter = '"')
+  void several_disks_match_only_if_the_guest_wrote_nothing(
+      int disks, String indications, String reason) throws Exception {
+    ObjectNode object = SnapshotManifests.of(GROUP, vm(), lastDue);
+    object.withObject("/metadata/annotations").put("siterecovery.trilio.io/disks", "" + disks);
+    String status =
+        "{'phase':'Succeeded','readyToUse':true,'snapshotVolumes':{'includedVolumes':['a','b']},%s}"
+            .formatted(indications);
+    object.set("status", ResourceJson.mapper().readTree(status.replace('\'', '"')));
+    snapshots = snapshots.with(SnapshotManifests.read(SOURCE, object, NOW).orElseThrow());
+
+    assertThat(condition().reason()).isEqualTo(reason);
+    assertThat(condition().status()).isEqualTo("True");
+  }
+
+  @Test
   void a_vm_stays_off_for_pgctl_restore_until_the_epoch_changes() {
     source.down().recordedPower = "on";
     source.vmAnnotations.put(Restores.HOLD, Long.toString(AT_SOURCE.epoch()));

@@ -33,7 +33,7 @@ public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional
   /**
    * @param due the scheduled time
    * @param at when it was taken, or else requested
-   * @param problem empty unless it has failed or lacks disks
+   * @param problem why it has failed or lacks disks, or why those of a ready one may not match
    */
   public record Snapshot(
       ClusterId site,
