@@ -360,6 +360,35 @@ spec:
                     description: Time when the measurement succeeded.
                     type: string
                     format: date-time
+                  diskMismatches:
+                    description: "The VMs whose disks may be from different times. With the verdict NoLoss, all disks are from one instant. Otherwise, a VM that is not listed has only one DRBD resource, or showed no difference."
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name:
+                          description: Name of the VM.
+                          type: string
+                          maxLength: 253
+                        reason:
+                          description: "Different: one disk was still replicating after another had stopped. NotGuaranteed: the disks replicate asynchronously. Unknown: the node agents did not report when a disk stopped replicating."
+                          type: string
+                          enum:
+                          - Different
+                          - NotGuaranteed
+                          - Unknown
+                        message:
+                          description: "The disks with their times, and the VM's newest snapshot."
+                          type: string
+                          maxLength: 1024
+                      required:
+                      - name
+                      - reason
+                      - message
+                    maxItems: 256
+                    x-kubernetes-list-type: map
+                    x-kubernetes-list-map-keys:
+                    - name
                 required:
                 - verdict
               operation:

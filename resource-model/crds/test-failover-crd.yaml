@@ -446,4 +446,8 @@ spec:
                 description: "User who requested the test, as authenticated by the API server. Unset if the name could not be verified."
                 type: string
                 maxLength: 1024
+              oldData:
+                description: "The disks whose replicas were disconnected when they were copied, with the time of their data. Unset if all were connected."
+                type: string
+                maxLength: 1024
     storage: true

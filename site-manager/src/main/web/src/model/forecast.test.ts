@@ -24,6 +24,11 @@ test('a dry run that passes leads with the VMs that cannot fail over', () => {
   });
 });
 
+test('a VM that needs a confirmation keeps its warning', () => {
+  const warned = { ...vm('a', 'NeedsConfirmation', { warning: 'has disks from different times' }), reason: 'confirm' };
+  expect(forecast({ virtualMachines: [warned] }, EMERGENCY).vms[0].note).toBe('has disks from different times');
+});
+
 test('a member that the dry run does not mention is not ready', () => {
   expect(headline([forecast({ virtualMachines: [vm('a', 'Ready')] })]).label).toBe('1 of 2 VMs cannot fail over');
 });

@@ -56,7 +56,8 @@ export function forecastOf(group: Group, dryRun: Failover): Forecast {
       return {
         name,
         outcome: isHeldBack ? 'Blocked' : vm.forecast.outcome,
-        note: vm.reason ?? vm.forecast.warning,
+        // The confirmation explains itself, but must not hide a warning.
+        note: vm.forecast.outcome === 'NeedsConfirmation' ? vm.forecast.warning : (vm.reason ?? vm.forecast.warning),
         staysOff: vm.forecast.staysOff,
       };
     }

@@ -1,5 +1,7 @@
 // Words a data loss as DataLossText does for statuses and pgctl. A missing figure is unknown, never zero.
 
+import { someOf } from '../lib/format';
+
 /** What a site last reported before it became unreachable. */
 interface LastContact {
   cluster: string;
@@ -16,6 +18,7 @@ export interface Loss {
   lastContact?: LastContact;
   measurement?: string;
   measuredAt?: string;
+  diskMismatches?: { name: string; message: string }[];
 }
 
 /** `status.dataAtRisk` of a group. If it is unknown, `bytes` is only what was measured so far. */
@@ -79,7 +82,10 @@ function statement(loss: Loss, today: number, scope: string): string {
 }
 
 /** The same without times of day, for a table. */
-export function briefLossText(loss: Loss | undefined): string {
+export const briefLossText = (loss: Loss | undefined): string =>
+  `${briefAmount(loss)}${loss?.diskMismatches?.length ? '; disks may not match' : ''}`;
+
+function briefAmount(loss: Loss | undefined): string {
   const known = loss && amount(loss);
   if (known || !loss?.lastContact || !isTime(loss.since)) return known ?? 'unknown';
   const { cluster, inSync } = loss.lastContact;
@@ -103,7 +109,9 @@ export function lossText({ loss, requestedAt, vms }: Outcome): string {
   if (!loss) return 'unknown';
   const measured = loss.lastContact ? ' (measured after the site returned)' : ' (measured at the source)';
   const disks = vms.flatMap((vm) => vm.forecast?.disksLeftBehind ?? []);
-  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? measured : ''}${disks.length ? `, but these disks stay behind: ${disks.join(', ')}` : ''}`;
+  const names = (loss.diskMismatches ?? []).map((vm) => vm.name);
+  const mismatches = names.length ? `; the disks of ${someOf(names)} may be from different times` : '';
+  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? measured : ''}${mismatches}${disks.length ? `, but these disks stay behind: ${disks.join(', ')}` : ''}`;
 }
 
 const asLoss = ({ bytes, since, lastContact }: Risk): Loss => ({

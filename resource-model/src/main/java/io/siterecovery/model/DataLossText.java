@@ -1,6 +1,7 @@
 package io.siterecovery.model;
 
 import io.siterecovery.model.FailoverStatus.DataLoss;
+import io.siterecovery.model.FailoverStatus.DiskMismatch;
 import io.siterecovery.model.FailoverStatus.LastContact;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +75,23 @@ public final class DataLossText {
             ? ""
             : loss.lastContact() == null
                 ? " (measured at the source)"
-                : " (measured after the site returned)");
+                : " (measured after the site returned)")
+        + (mismatches(loss).isEmpty()
+            ? ""
+            : "; the disks of %s may be from different times"
+                .formatted(UserText.names(mismatches(loss), DiskMismatch::name)));
+  }
+
+  /** The loss of a failover, followed by a sentence about each VM whose disks may not match. */
+  public static String detailed(FailoverStatus status) {
+    return Stream.concat(
+            Stream.of(of(status)),
+            mismatches(status.dataLoss()).stream().map(DiskMismatch::message))
+        .collect(Collectors.joining(". "));
+  }
+
+  public static List<DiskMismatch> mismatches(@Nullable DataLoss loss) {
+    return loss == null || loss.diskMismatches() == null ? List.of() : loss.diskMismatches();
   }
 
   private static String statement(DataLoss loss, @Nullable Instant today, String scope) {
@@ -105,6 +123,10 @@ public final class DataLossText {
     if (loss == null) {
       return "unknown";
     }
+    return briefAmount(loss) + (mismatches(loss).isEmpty() ? "" : "; disks may not match");
+  }
+
+  private static String briefAmount(DataLoss loss) {
     LastContact contact = loss.lastContact();
     Instant since = loss.since();
     if (contact == null || since == null) {
@@ -200,6 +222,11 @@ public final class DataLossText {
       details.add("last in sync at " + time(since, today));
     }
     return details.isEmpty() ? "" : " (" + String.join(", ", details) + ")";
+  }
+
+  /** With its date, for a text that is stored. */
+  public static String time(Instant at) {
+    return time(at, null);
   }
 
   private static String time(Instant at, @Nullable Instant today) {

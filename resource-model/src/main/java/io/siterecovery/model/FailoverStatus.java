@@ -357,7 +357,13 @@ public record FailoverStatus(
                 DataLoss.MISSED
               })
           @Nullable String measurement,
-      @Schema("Time when the measurement succeeded.") @Nullable Instant measuredAt) {
+      @Schema("Time when the measurement succeeded.") @Nullable Instant measuredAt,
+      @Schema(
+              value =
+                  "The VMs whose disks may be from different times. With the verdict NoLoss, all disks are from one instant. Otherwise, a VM that is not listed has only one DRBD resource, or showed no difference.",
+              maxItems = Names.MEMBERS,
+              key = "name")
+          @Nullable List<DiskMismatch> diskMismatches) {
 
     public static final String PENDING = "Pending";
     public static final String MEASURED = "Measured";
@@ -371,6 +377,38 @@ public record FailoverStatus(
         @Nullable List<String> volumes) {
       this(verdict, bytes, since, volumes, null, null, null, null);
     }
+
+    public DataLoss(
+        String verdict,
+        @Nullable Long bytes,
+        @Nullable Instant since,
+        @Nullable List<String> volumes,
+        @Nullable Long countedBytes,
+        @Nullable LastContact lastContact,
+        @Nullable String measurement,
+        @Nullable Instant measuredAt) {
+      this(
+          verdict, bytes, since, volumes, countedBytes, lastContact, measurement, measuredAt, null);
+    }
+  }
+
+  /** A VM whose disks at the target may be in a state that has never existed at the source. */
+  public record DiskMismatch(
+      @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
+      @Schema(
+              value =
+                  "Different: one disk was still replicating after another had stopped. NotGuaranteed: the disks replicate asynchronously. Unknown: the node agents did not report when a disk stopped replicating.",
+              words = {DiskMismatch.DIFFERENT, DiskMismatch.NOT_GUARANTEED, DiskMismatch.UNKNOWN})
+          String reason,
+      @Schema(
+              value = "The disks with their times, and the VM's newest snapshot.",
+              maxLength = DiskMismatch.MAX_MESSAGE)
+          String message) {
+
+    public static final String DIFFERENT = "Different";
+    public static final String NOT_GUARANTEED = "NotGuaranteed";
+    public static final String UNKNOWN = "Unknown";
+    public static final int MAX_MESSAGE = 1024;
   }
 
   /** What a site last reported before it became unreachable. */

@@ -51,7 +51,12 @@ public record TestFailoverStatus(
                 "User who requested the test, as authenticated by the API "
                     + "server. Unset if the name could not be verified.",
             maxLength = 1024)
-        @Nullable String orderedBy) {
+        @Nullable String orderedBy,
+    @Schema(
+            value =
+                "The disks whose replicas were disconnected when they were copied, with the time of their data. Unset if all were connected.",
+            maxLength = 1024)
+        @Nullable String oldData) {
 
   /** The status before the first observation. */
   public static final TestFailoverStatus NONE = TestFailoverStatusBuilder.builder().build();
@@ -112,6 +117,39 @@ public record TestFailoverStatus(
         virtualMachines,
         group,
         report,
+        null);
+  }
+
+  public TestFailoverStatus(
+      @Nullable String phase,
+      @Nullable String result,
+      @Nullable String message,
+      @Nullable Instant startedAt,
+      @Nullable Instant finishedAt,
+      @Nullable Instant removedAt,
+      @Nullable String cluster,
+      @Nullable WritePause writePause,
+      @Nullable String snapshot,
+      @Nullable List<Disk> disks,
+      @Nullable List<Machine> virtualMachines,
+      @Nullable String group,
+      @Nullable Report report,
+      @Nullable String orderedBy) {
+    this(
+        phase,
+        result,
+        message,
+        startedAt,
+        finishedAt,
+        removedAt,
+        cluster,
+        writePause,
+        snapshot,
+        disks,
+        virtualMachines,
+        group,
+        report,
+        orderedBy,
         null);
   }
 

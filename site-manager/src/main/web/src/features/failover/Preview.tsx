@@ -26,8 +26,7 @@ export const Checking = () => (
 
 function GroupVms({ forecast: { vms, refusal } }: { forecast: Forecast }) {
   const sorted = [...vms].sort((a, b) => ORDER.indexOf(a.outcome) - ORDER.indexOf(b.outcome));
-  // The confirmation explains itself, so only other notes are shown.
-  const notes = sorted.filter((vm) => vm.note && vm.outcome !== 'NeedsConfirmation');
+  const notes = sorted.filter((vm) => vm.note);
   return (
     <>
       <LabelGroup numLabels={8} aria-label="VMs">

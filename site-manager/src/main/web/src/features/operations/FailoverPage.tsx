@@ -30,6 +30,11 @@ export function FailoverPage() {
           <Message text={failover.message} isExpanded />
         </Notice>
       )}
+      {failover.loss?.diskMismatches && (
+        <Notice tone="warning" title="Disks may be from different times">
+          <Message text={failover.loss.diskMismatches.map((vm) => vm.message).join('\n')} isExpanded />
+        </Notice>
+      )}
       <ManualCommands failovers={[failover]} />
       <Panel title="Details">
         <FailoverSteps failover={failover} />

@@ -23,6 +23,7 @@ import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.snapshot.SnapshotReport;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.failovers.store.Progress;
 import io.siterecovery.model.FailoverSpec;
@@ -99,15 +100,19 @@ record ProgressReports(FailoverObserver observer, String tenant) {
     GroupObservation group = observer.group(known.group(), observed.now());
     return DryRunForecast.of(request, observed, result, group)
         .map(
-            forecast ->
-                Progress.forecast(
-                    new DryRunCautions(group, observed.target().orElseThrow(), storage)
-                        .addTo(forecast.members()),
-                    forecast
-                        .widestPlan()
-                        .filter(accepted -> !accepted.isRetry())
-                        .map(accepted -> estimatedLoss(accepted, group)),
-                    forecast.estimate()))
+            forecast -> {
+              Optional<LossEstimate> loss =
+                  forecast
+                      .widestPlan()
+                      .filter(accepted -> !accepted.isRetry())
+                      .map(accepted -> estimatedLoss(accepted, group));
+              return Progress.forecast(
+                  new DryRunCautions(group, observed.target().orElseThrow(), storage)
+                      .addTo(
+                          forecast.members(), loss.map(LossEstimate::mismatches).orElse(List.of())),
+                  loss,
+                  forecast.estimate());
+            })
         .orElse(Progress.NONE);
   }
 
@@ -127,7 +132,8 @@ record ProgressReports(FailoverObserver observer, String tenant) {
             accepted.isConfirmed(),
             group.now());
     Rule rule = accepted.isEmergency() ? EmergencyProof.evaluate(situation).rule() : Rule.P;
-    return LossEstimate.of(rule, moved, accepted.source(), accepted.target(), group.now());
+    return LossEstimate.of(rule, moved, accepted.source(), accepted.target(), group.now())
+        .withSnapshots(new SnapshotReport(group)::times);
   }
 
   /**
@@ -144,9 +150,12 @@ record ProgressReports(FailoverObserver observer, String tenant) {
       return null;
     }
     Replication moved = moved(accepted, group);
-    return by != Rule.P && hasRunDrbdCommands(state, moved)
-        ? LossEstimate.afterPromotion(by, moved, accepted.source(), accepted.target(), group.now())
-        : LossEstimate.of(by, moved, accepted.source(), accepted.target(), group.now());
+    LossEstimate loss =
+        by != Rule.P && hasRunDrbdCommands(state, moved)
+            ? LossEstimate.afterPromotion(
+                by, moved, accepted.source(), accepted.target(), group.now())
+            : LossEstimate.of(by, moved, accepted.source(), accepted.target(), group.now());
+    return loss.withSnapshots(new SnapshotReport(group)::times);
   }
 
   /** The id of an action begins with the uid of its Failover. */

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.testfailover.MachineState;
+import io.siterecovery.failover.core.testfailover.OldData;
 import io.siterecovery.failover.core.testfailover.ProbeJob;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.view.GroupViews;
@@ -166,6 +167,10 @@ final class TestPreparation {
         .writePause(new WritePause(instance, test.now(), null, null))
         .snapshot(test.snapshot())
         .disks(planned)
+        .oldData(
+            new OldData(test.observed().replication(), test.observed().otherThan(where), test.now())
+                .of(planned)
+                .orElse(null))
         .virtualMachines(machines(test.observed(), where))
         .group(test.group().toString())
         .build();

@@ -86,6 +86,7 @@ public final class FailoverSummary {
             + " s; "
             + DataLossText.sentence(status)
             + ")");
+    printMismatches(terminal, group.namespace(), status);
     left.forEach(vm -> printNotRecovered(terminal, vm));
     terminal.println(
         (request.target().equals("primary") ? "To fail over again, run: " : "To fail back, run: ")
@@ -111,6 +112,12 @@ public final class FailoverSummary {
                     + " cannot be recovered and will be stopped at both sites: "
                     + reason(vm)));
     warn(terminal, group.namespace(), vms);
+  }
+
+  /** Reports the VMs that a failover has started on disks that may be from different times. */
+  public static void printMismatches(Terminal terminal, String namespace, FailoverStatus status) {
+    DataLossText.mismatches(status.dataLoss())
+        .forEach(vm -> terminal.warning(namespace + "/" + vm.message()));
   }
 
   /** Reports a VM that was not recovered, with the cause and the next step. */
@@ -188,6 +195,7 @@ public final class FailoverSummary {
                   vms.stream().filter(vm -> vm.state().equals("Running")).count(),
                   vms.size(),
                   DataLossText.sentence(status)));
+      printMismatches(terminal, group.namespace(), status);
     }
     terminal.println(
         "  Retry:    "

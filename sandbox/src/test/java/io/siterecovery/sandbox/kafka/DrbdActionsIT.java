@@ -1,7 +1,5 @@
 package io.siterecovery.sandbox.kafka;
 
-import io.siterecovery.agent.KubernetesAccess;
-import java.util.HashMap;
 import static io.siterecovery.events.drbd.ActionOutcome.REFUSED;
 import static io.siterecovery.events.drbd.ActionOutcome.RUNNING;
 import static io.siterecovery.events.drbd.ActionOutcome.SUCCEEDED;
@@ -19,6 +17,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.agent.AgentConfig;
 import io.siterecovery.agent.DrbdAgent;
+import io.siterecovery.agent.KubernetesAccess;
 import io.siterecovery.events.EventCodec;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.drbd.ActionOutcome;
@@ -47,6 +46,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

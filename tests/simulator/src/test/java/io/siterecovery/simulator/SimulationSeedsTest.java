@@ -91,7 +91,7 @@ class SimulationSeedsTest {
   @Test
   void a_planned_failover_is_rolled_back_if_its_data_cannot_be_verified() {
     holds(
-        1,
+        10,
         Set.of(FaultKind.REPLICATION, FaultKind.NODES, FaultKind.STANDALONE),
         "cannot verify that \\S+ has all the data");
   }

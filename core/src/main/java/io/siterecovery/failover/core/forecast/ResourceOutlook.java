@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.forecast.Forecast.StandbyLoss;
 import io.siterecovery.failover.core.layout.Fix;
 import io.siterecovery.failover.core.layout.LayoutAdvice;
 import io.siterecovery.failover.core.layout.LayoutAdvice.Nodes;
+import io.siterecovery.failover.core.loss.DiskTimes;
 import io.siterecovery.failover.core.loss.LastContacts;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.EmergencyProof;
@@ -130,6 +131,15 @@ public final class ResourceOutlook {
   /** Whether replication is known to be interrupted, as opposed to unreported. */
   public boolean isInterrupted() {
     return link.isInterrupted();
+  }
+
+  /** What the standby site would have if the active site failed now. */
+  public DiskTimes.Copy copy() {
+    return DiskTimes.Copy.of(link, lag().isEmpty());
+  }
+
+  public String resource() {
+    return resource;
   }
 
   /** Empty if the standby site is proven to have every acknowledged write. */

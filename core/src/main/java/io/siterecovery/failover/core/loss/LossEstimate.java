@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * @param volumes for each volume, the last reported state of every replica and the report's age
  * @param countedBytes what the source last counted as missing; no upper limit
  * @param lastContact empty unless the source is unreachable
+ * @param mismatches the VMs whose disks may be from different times
  */
 public record LossEstimate(
     Outcome outcome,
@@ -33,7 +35,8 @@ public record LossEstimate(
     Optional<Instant> inSyncAt,
     List<String> volumes,
     long countedBytes,
-    Optional<LastContact> lastContact) {
+    Optional<LastContact> lastContact,
+    List<DiskTimes> mismatches) {
 
   public enum Outcome {
     NO_LOSS("NoLoss"),
@@ -58,7 +61,7 @@ public record LossEstimate(
 
   public LossEstimate(
       Outcome outcome, Optional<Long> bytes, Optional<Instant> inSyncAt, List<String> volumes) {
-    this(outcome, bytes, inSyncAt, volumes, 0, Optional.empty());
+    this(outcome, bytes, inSyncAt, volumes, 0, Optional.empty(), List.of());
   }
 
   /**
@@ -67,7 +70,7 @@ public record LossEstimate(
    */
   public static LossEstimate of(
       Rule rule, Replication replication, ClusterId source, ClusterId target, Instant now) {
-    LossEstimate loss = worst(link -> of(rule, link), replication, source, target, now);
+    LossEstimate loss = worst(rule, _ -> false, replication, source, target, now);
     // A planned failover has verified that no disk is omitted.
     return rule == Rule.P ? loss : loss.without(replication.omitted());
   }
@@ -78,14 +81,7 @@ public record LossEstimate(
    */
   public static LossEstimate afterPromotion(
       Rule rule, Replication replication, ClusterId source, ClusterId target, Instant now) {
-    LossEstimate unknown =
-        new LossEstimate(Outcome.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
-    return worst(
-            link -> link.drainsOnStop() ? unknown : of(rule, link),
-            replication,
-            source,
-            target,
-            now)
+    return worst(rule, SiteLink::drainsOnStop, replication, source, target, now)
         .without(replication.omitted());
   }
 
@@ -104,29 +100,64 @@ public record LossEstimate(
                     volumes.stream(), omitted.stream().map(disk -> label(disk) + disk.fault()))
                 .toList(),
             countedBytes,
-            Optional.empty());
+            Optional.empty(),
+            mismatches);
   }
 
+  /**
+   * @param isOverwritten whether the state of a resource says nothing about what was lost
+   */
   private static LossEstimate worst(
-      Function<SiteLink, LossEstimate> estimate,
+      Rule rule,
+      Predicate<SiteLink> isOverwritten,
       Replication replication,
       ClusterId source,
       ClusterId target,
       Instant now) {
+    Function<String, SiteLink> links =
+        resource -> SiteLink.of(replication, resource, source, target, now);
+    LossEstimate unknown =
+        new LossEstimate(Outcome.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
     LossEstimate worst =
         replication.volumes().stream()
-            .map(GroupVolume::resource)
+            .map(volume -> volume.resource().orElse(""))
             .distinct()
-            .map(r -> SiteLink.of(replication, r.orElse(""), source, target, now))
-            .map(estimate)
+            .map(links)
+            .map(link -> isOverwritten.test(link) ? unknown : of(rule, link))
             .reduce(none(now), LossEstimate::worse);
+    Function<SiteLink, DiskTimes.Copy> copies =
+        link ->
+            isOverwritten.test(link)
+                ? new DiskTimes.Copy(false, link.isSynchronous(), Optional.empty(), false)
+                : DiskTimes.Copy.of(link, of(rule, link).outcome() == Outcome.NO_LOSS);
     return new LossEstimate(
         worst.outcome(),
         worst.bytes(),
         worst.inSyncAt(),
         lastReports(replication, now),
         worst.countedBytes(),
-        worst.lastContact());
+        worst.lastContact(),
+        worst.outcome() == Outcome.NO_LOSS
+            ? List.of()
+            : DiskTimes.of(replication.volumes(), links.andThen(copies)));
+  }
+
+  /**
+   * The same with the snapshot that each VM with doubtful disks could go back to.
+   *
+   * @param snapshots of a VM, newest first
+   */
+  public LossEstimate withSnapshots(Function<String, List<Instant>> snapshots) {
+    return new LossEstimate(
+        outcome,
+        bytes,
+        inSyncAt,
+        volumes,
+        countedBytes,
+        lastContact,
+        mismatches.stream()
+            .map(one -> one.withSnapshot(snapshots.apply(one.vm()).stream().findFirst()))
+            .toList());
   }
 
   static LossEstimate of(Rule rule, SiteLink link) {
@@ -148,7 +179,8 @@ public record LossEstimate(
         link.lastInSync(),
         List.of(),
         Math.max(link.measured(), marked),
-        LastContacts.of(link));
+        LastContacts.of(link),
+        List.of());
   }
 
   private static LossEstimate none(Instant now) {
@@ -169,7 +201,8 @@ public record LossEstimate(
             Stream.of(this, other)
                 .filter(one -> one.outcome != Outcome.NO_LOSS)
                 .map(LossEstimate::lastContact)
-                .toList()));
+                .toList()),
+        List.of());
   }
 
   private static List<String> lastReports(Replication replication, Instant now) {

@@ -183,6 +183,7 @@ public final class LossMeasurement {
         .countedBytes(counted == 0 ? null : counted)
         .measurement(measurement)
         .measuredAt(at)
+        .diskMismatches(verdict.equals("NoLoss") ? null : estimate.diskMismatches())
         .build();
   }
 }

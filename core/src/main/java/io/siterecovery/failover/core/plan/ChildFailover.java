@@ -148,7 +148,7 @@ public record ChildFailover(CustomResourceFact fact) {
     FailoverStatus status = ResourceJson.read("status", fact.status(), FailoverStatus.class);
     if (status.dataLoss() != null && (step.dataLoss == null || step.dataLoss.equals("NoLoss"))) {
       step.dataLoss = status.dataLoss().verdict();
-      step.dataLossDetail = DataLossText.of(status);
+      step.dataLossDetail = DataLossText.detailed(status);
     }
     step.rule = fact.status().at("/operation/rule").asText(step.rule);
     condition("SafetyOverridden")

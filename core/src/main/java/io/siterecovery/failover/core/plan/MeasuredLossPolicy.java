@@ -58,7 +58,7 @@ public final class MeasuredLossPolicy {
     return new MeasuredLoss(
         failover.meta().uid(),
         Objects.requireNonNull(status.dataLoss()).verdict(),
-        StepEdit.shortened(DataLossText.of(status)));
+        StepEdit.shortened(DataLossText.detailed(status)));
   }
 
   private MeasuredLossPolicy() {}

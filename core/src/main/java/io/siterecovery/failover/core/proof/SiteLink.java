@@ -227,6 +227,53 @@ public record SiteLink(
         .map(at -> at.minus(Links.NOTICED_WITHIN).truncatedTo(ChronoUnit.SECONDS));
   }
 
+  /**
+   * When the target stopped receiving writes, as DRBD noticed it: up to {@link
+   * Links#NOTICED_WITHIN} late. Empty if neither end has reported a time.
+   *
+   * <p>Both ends keep that time. The target's survives the source, and the source's survives a
+   * restart of the target's node or agent. The clock of either can stop early, for example while
+   * blocks are marked, so the later one counts.
+   */
+  public Optional<Instant> replicatedUntil() {
+    List<NodeReport> replicas = reporting(targets);
+    return earliest(
+        mayStartVms(replicas)
+            .map(
+                replica ->
+                    withPeers(replica, replicas).stream()
+                        .filter(NodeReport::hasDisk)
+                        .flatMap(this::timesOfReplication)
+                        .max(Instant::compareTo))
+            .toList());
+  }
+
+  private Stream<Instant> timesOfReplication(NodeReport replica) {
+    List<NodeReport> writers = writers();
+    Stream<Instant> received =
+        replica.state().peers().stream()
+            .filter(
+                peer ->
+                    writers.isEmpty()
+                        ? !isAmong(peer.name(), targets)
+                        : isAmong(peer.name(), writers))
+            .flatMap(peer -> timeOf(replica, peer, Boolean.TRUE.equals(peer.inSync())));
+    // With protocol A, a busy disk is never in sync, so its connection counts.
+    Stream<Instant> sent =
+        writers.stream()
+            .flatMap(
+                writer ->
+                    links(writer, List.of(replica))
+                        .flatMap(peer -> timeOf(writer, peer, replicates(peer))));
+    return Stream.concat(received, sent);
+  }
+
+  private static Stream<Instant> timeOf(NodeReport report, Peer peer, boolean isCurrent) {
+    return isCurrent
+        ? Stream.of(lastReported(report))
+        : Stream.ofNullable(peer.lastInSyncAt()).map(at -> at.minus(clockAhead(report)));
+  }
+
   /** A VM can start from the replica that has the least data, so that one counts. */
   private Optional<Instant> lastInSync(NodeReport writer) {
     List<NodeReport> replicas = hasTargetDisk() ? reporting(targets) : targets;
@@ -267,12 +314,7 @@ public record SiteLink(
 
   private static Optional<Instant> lastInSync(NodeReport writer, List<NodeReport> replicas) {
     return links(writer, replicas)
-        .flatMap(
-            peer ->
-                Boolean.TRUE.equals(peer.inSync())
-                    ? Stream.of(lastReported(writer))
-                    : Stream.ofNullable(peer.lastInSyncAt())
-                        .map(at -> at.minus(clockAhead(writer))))
+        .flatMap(peer -> timeOf(writer, peer, Boolean.TRUE.equals(peer.inSync())))
         .max(Instant::compareTo);
   }
 

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
  *     node.kubernetes.io/out-of-service}, according to an API server that is reachable now
  * @param ready those that are Ready, according to such an API server
  * @param omitted disks that may hold data, and that their VM would start without after a failover
- * @param signsOfLife reports on other disks of the deployment that show a connection to one of these
- *     nodes whose own agent is silent
+ * @param signsOfLife reports on other disks of the deployment that show a connection to one of
+ *     these nodes whose own agent is silent
  */
 public record Replication(
     List<GroupVolume> volumes,

@@ -73,7 +73,8 @@ public final class AutomaticResponse {
     if (!lost.confirmed() || due.isAfter(observed.now())) {
       return new Result.Requeue(due.isAfter(observed.now()) ? due : observed.now().plusSeconds(1));
     }
-    // Quorum shows that no other node writes, but not that the data is recent. Only a user may choose
+    // Quorum shows that no other node writes, but not that the data is recent. Only a user may
+    // choose
     // the stale side of a split brain.
     if (new RefusedLinks(observed.replication(), observed.now()).isolate(observed.other())) {
       return new Result.Nothing();

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.group.model.ExcessMembers;
 import io.siterecovery.failover.core.group.model.PendingMembers;
 import io.siterecovery.failover.core.group.status.DryRunCautions;
+import io.siterecovery.failover.core.loss.DiskTimes;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.FailoverStatus.Forecast;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
@@ -19,6 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DryRunCautionsTest extends GroupScene {
+
+  private List<DiskTimes> mismatches = List.of();
 
   private static final ClusterId WEST = new ClusterId("cluster2");
 
@@ -55,11 +58,18 @@ class DryRunCautionsTest extends GroupScene {
         .contains("VM late runs on the standby site cluster2, so it has not joined");
   }
 
+  @Test
+  void disks_from_different_times_are_a_warning_of_their_vm() {
+    mismatches = List.of(new DiskTimes("c", "Different", "has disks from different times"));
+
+    assertThat(warnings(Storage.UNREAD)).containsExactly("", "", "has disks from different times");
+  }
+
   private List<String> warnings(Storage storage) {
     List<MemberProgress> vms =
         List.of(vm("a", Forecast.BLOCKED), vm("b", Forecast.READY), vm("c", Forecast.READY));
     return new DryRunCautions(observe(), WEST, storage)
-        .addTo(vms).stream()
+        .addTo(vms, mismatches).stream()
             .map(
                 vm ->
                     Objects.requireNonNullElse(Objects.requireNonNull(vm.forecast()).warning(), ""))

@@ -1,19 +1,19 @@
 package io.siterecovery.failover.core.group;
 
-import java.util.List;
-import io.siterecovery.failover.core.SampleReplica;
-import io.siterecovery.events.drbd.Role;
-import static java.util.Objects.requireNonNull;
-import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
+import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.peer;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
 import static io.siterecovery.failover.core.Fixtures.with;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.SampleReplica;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

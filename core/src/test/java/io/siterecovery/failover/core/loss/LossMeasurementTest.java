@@ -16,6 +16,7 @@ import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus.DataLoss;
+import io.siterecovery.model.FailoverStatus.DiskMismatch;
 import io.siterecovery.model.FailoverStatus.LastContact;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ class LossMeasurementTest {
   private final SampleReplica target = new SampleReplica(TARGET, "n2", "n1");
   private final List<SampleReplica> replicas = new ArrayList<>(List.of(source, target));
   private List<String> volumes = List.of("vm-disk (pvc-1): n1 Primary UpToDate (60 s ago)");
+  private List<DiskMismatch> mismatches = List.of();
   private long counted;
   private Instant now = NOW;
   private LossMeasurement measurement = LossMeasurement.NEW;
@@ -46,6 +48,24 @@ class LossMeasurementTest {
     assertThat(observe(1)).isEmpty();
     reconnect();
     assertThat(text()).isEqualTo("none (measured after the site returned)");
+  }
+
+  @Test
+  void disks_that_lost_no_write_are_from_one_instant() {
+    mismatches = List.of(new DiskMismatch("vm", DiskMismatch.UNKNOWN, "vm may have"));
+    observe(1);
+    reconnect();
+    assertThat(observe(1).orElseThrow().diskMismatches()).isNull();
+  }
+
+  @Test
+  void disks_stay_in_doubt_if_their_loss_was_not_measured() {
+    mismatches = List.of(new DiskMismatch("vm", DiskMismatch.UNKNOWN, "vm may have"));
+    observe(1);
+    splitBrain();
+    observe(1);
+    reconnect();
+    assertThat(observe(1).orElseThrow().diskMismatches()).isEqualTo(mismatches);
   }
 
   @Test
@@ -187,7 +207,8 @@ class LossMeasurementTest {
             counted,
             new LastContact("cluster1", NOW.minusSeconds(60), counted == 0),
             DataLoss.PENDING,
-            null);
+            null,
+            mismatches);
     Replication replication =
         Fixtures.replication(
             replicas.stream().map(SampleReplica::report).toArray(NodeReport[]::new));

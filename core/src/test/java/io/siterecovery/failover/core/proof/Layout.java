@@ -39,6 +39,7 @@ public final class Layout {
 
   public static final Instant NOTICED_AT = NOW.minusSeconds(90);
 
+  public String resource = RESOURCE;
   public String quorum = "majority";
   public @Nullable String protocol = "C";
   public String primary = "a1";
@@ -94,7 +95,7 @@ public final class Layout {
     DrbdResourceState state =
         new DrbdResourceState(
             name,
-            RESOURCE,
+            resource,
             "run-1",
             7,
             observedAt.plus(clockAhead),

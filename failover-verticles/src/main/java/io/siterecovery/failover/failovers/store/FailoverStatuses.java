@@ -21,6 +21,7 @@ import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.failover.Sentences;
 import io.siterecovery.failover.core.failover.VmProgress;
+import io.siterecovery.failover.core.loss.DiskTimes;
 import io.siterecovery.failover.core.loss.LossEstimate;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.repair.DrbdCommands;
@@ -271,6 +272,10 @@ final class FailoverStatuses {
         .volumes(loss.volumes())
         .countedBytes(loss.countedBytes() == 0 ? null : loss.countedBytes())
         .lastContact(loss.lastContact().orElse(null))
+        .diskMismatches(
+            loss.mismatches().isEmpty()
+                ? null
+                : loss.mismatches().stream().map(DiskTimes::reported).toList())
         .measurement(
             real && loss.outcome() == LossEstimate.Outcome.UNKNOWN ? DataLoss.PENDING : null)
         .build();

@@ -39,6 +39,11 @@ final class LossMutants {
               }
             }),
         reporting(
+            "disks-always-match",
+            "no VM is reported to have disks from different times",
+            "dataLoss",
+            loss -> loss.remove("diskMismatches")),
+        reporting(
             "nothing-at-risk",
             "a group reports 0 bytes at risk while its replication is cut",
             "dataAtRisk",

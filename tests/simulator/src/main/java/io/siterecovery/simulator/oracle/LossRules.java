@@ -43,6 +43,7 @@ final class LossRules {
    */
   private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast) {}
 
+  private final Map<String, List<MatchingDisks>> matches = new HashMap<>();
   private final Set<Transfer> caughtUp = new HashSet<>();
 
   /** Since when each group's status has understated the data at risk. */
@@ -64,6 +65,20 @@ final class LossRules {
       }
     }
     transfers.put(failoverUid, disks);
+    matches.put(
+        failoverUid,
+        disks.stream()
+            .map(Transfer::vm)
+            .distinct()
+            .map(
+                vm ->
+                    new MatchingDisks(
+                        vm,
+                        disks.stream()
+                            .filter(transfer -> transfer.vm().equals(vm))
+                            .map(transfer -> MatchingDisks.Copy.of(transfer.disk(), from, to))
+                            .toList()))
+            .toList());
   }
 
   /** A VM that starts from another replica than the best one loses more. */
@@ -135,6 +150,19 @@ final class LossRules {
                   loss.path("lastContact"),
                   shown(missing)));
     }
+    checkMatches(failover.uid(), loss);
+  }
+
+  private void checkMatches(String failoverUid, JsonNode loss) {
+    List<Transfer> all = transfers.getOrDefault(failoverUid, List.of());
+    matches.getOrDefault(failoverUid, List.of()).stream()
+        .filter(
+            disks ->
+                all.stream()
+                    .filter(one -> one.vm().equals(disks.vm()) && one.atLeast().bytes() > 0)
+                    .noneMatch(this::hasCaughtUp))
+        .flatMap(disks -> disks.unreported(loss).stream())
+        .forEach(mismatch -> found.accept("MismatchedDisksAreReported", mismatch));
   }
 
   /** Writes stay in flight only until DRBD notices that the link is dead. */

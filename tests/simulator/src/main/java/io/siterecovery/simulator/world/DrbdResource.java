@@ -126,6 +126,10 @@ public final class DrbdResource {
     return new DrbdCommands(this, connections, events);
   }
 
+  public boolean isAsynchronous() {
+    return options.asynchronous();
+  }
+
   Options options() {
     return options;
   }

@@ -5,6 +5,7 @@ import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.loss.DiskTimes;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.FailoverStatus.Forecast;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
@@ -29,7 +30,7 @@ public record DryRunCautions(GroupObservation group, ClusterId target, Storage s
   private static final Set<String> MOVING = Set.of(Forecast.READY, Forecast.NEEDS_CONFIRMATION);
 
   /** What concerns the whole group is said once, with the first VM that fails over. */
-  public List<MemberProgress> addTo(List<MemberProgress> members) {
+  public List<MemberProgress> addTo(List<MemberProgress> members, List<DiskTimes> mismatches) {
     StartCheck check = new GroupFit(group).check(target, Usage.UNREAD.withStorage(storage));
     List<String> ofGroup = new ArrayList<>();
     check
@@ -48,6 +49,9 @@ public record DryRunCautions(GroupObservation group, ClusterId target, Storage s
       }
       List<String> warnings =
           Stream.of(
+                  mismatches.stream()
+                      .filter(one -> one.vm().equals(vm.name()))
+                      .map(DiskTimes::finding),
                   Stream.ofNullable(forecast.warning()),
                   unattached(check, vm.name()),
                   ofGroup.stream())

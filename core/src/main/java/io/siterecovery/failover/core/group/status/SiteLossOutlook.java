@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.layout.Fix;
+import io.siterecovery.failover.core.loss.DiskTimes;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.MismatchedVolumes;
 import io.siterecovery.failover.core.replication.Freshness;
@@ -22,10 +23,13 @@ import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.FailoverStatus.DiskMismatch;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
+import io.siterecovery.model.UserText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -113,13 +117,19 @@ public final class SiteLossOutlook {
     String loss = ". " + DataLossText.LABEL + DataLossText.atRisk(risk, null);
     String message =
         isActiveSiteDown()
-            ? "%s is unreachable. In an emergency failover to %s, %s%s"
-                .formatted(active.cluster(), standby.cluster(), summary, risk == null ? "" : loss)
-            : "If %s is lost, %s%s%s"
+            ? "%s is unreachable. In an emergency failover to %s, %s%s%s"
+                .formatted(
+                    active.cluster(),
+                    standby.cluster(),
+                    summary,
+                    risk == null ? "" : loss,
+                    mismatches())
+            : "If %s is lost, %s%s%s%s"
                 .formatted(
                     active.cluster(),
                     summary,
                     risk != null && Boolean.TRUE.equals(risk.unknown()) ? loss : "",
+                    mismatches(),
                     vms.nextStep());
     return switch (vms.worst().orElse(Emergency.UNKNOWN)) {
       case UNATTENDED -> condition(READY, "True", "Unattended", message);
@@ -128,6 +138,27 @@ public final class SiteLossOutlook {
       case DATA_AT_RISK -> condition(READY, "False", "DataAtRisk", message);
       case NOT_RECOVERABLE -> condition(READY, "False", "NotRecoverable", message);
     };
+  }
+
+  /** It names no times, which would change with each heartbeat. A dry run has them. */
+  private String mismatches() {
+    if (resources.stream().allMatch(one -> one.lag().isEmpty())) {
+      return "";
+    }
+    Map<String, ResourceOutlook> byName =
+        resources.stream().collect(Collectors.toMap(ResourceOutlook::resource, one -> one));
+    List<DiskTimes> vms =
+        DiskTimes.of(
+                replication.volumes().stream().filter(v -> v.resource().isPresent()).toList(),
+                resource -> Objects.requireNonNull(byName.get(resource)).copy())
+            .stream()
+            // Missing reports have a reason of their own.
+            .filter(vm -> !vm.reason().equals(DiskMismatch.UNKNOWN))
+            .toList();
+    return vms.isEmpty()
+        ? ""
+        : ". The disks of %s may be from different times"
+            .formatted(UserText.names(vms, DiskTimes::vm));
   }
 
   /** For each VM that would need more than an emergency request: a clause that says what. */

@@ -1,0 +1,162 @@
+package io.siterecovery.failover.core.loss;
+
+import io.siterecovery.failover.core.proof.SiteLink;
+import io.siterecovery.failover.core.replication.Links;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
+import io.siterecovery.model.DataLossText;
+import io.siterecovery.model.FailoverStatus.DiskMismatch;
+import io.siterecovery.model.UserText;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Why the disks of a VM at the target may not be from one instant.
+ *
+ * <p>DRBD orders the writes within a resource, but not between resources. With protocol C, that is
+ * harmless while the links fail together: a write to a dead link is not acknowledged until DRBD has
+ * given up on that link, and by then no later write can cross the others. But if one link outlives
+ * another, its disk gets writes that depend on writes which the other disk lacks. With protocol A,
+ * any loss can do that, because each resource has a send buffer of its own.
+ *
+ * <p>DRBD notices the failures of a common cause up to {@link Links#NOTICED_WITHIN} apart, so a
+ * shorter difference cannot be told from none.
+ *
+ * @param reason as in {@link DiskMismatch}
+ * @param finding a predicate for the VM's name
+ */
+public record DiskTimes(String vm, String reason, String finding) {
+
+  /** Leaves room for the VM's name and its snapshot. */
+  private static final int MAX_FINDING = 600;
+
+  /**
+   * What the target has of one DRBD resource.
+   *
+   * @param isComplete whether it has every acknowledged write
+   * @param until see {@link SiteLink#replicatedUntil}
+   * @param lacksWrites whether the source has counted writes that it has missed
+   */
+  public record Copy(
+      boolean isComplete, boolean isSynchronous, Optional<Instant> until, boolean lacksWrites) {
+
+    public static Copy of(SiteLink link, boolean isComplete) {
+      return new Copy(
+          isComplete, link.isSynchronous(), link.replicatedUntil(), link.measured() > 0);
+    }
+  }
+
+  private record Disk(String pvcs, Copy copy) {
+
+    String described() {
+      return pvcs
+          + copy.until().map(at -> " at " + DataLossText.time(at)).orElse(" at an unknown time");
+    }
+  }
+
+  /**
+   * One for each VM that is in doubt, in the order of their names.
+   *
+   * @param copies by resource; asked only for VMs that have several
+   */
+  public static List<DiskTimes> of(List<GroupVolume> volumes, Function<String, Copy> copies) {
+    Map<String, Map<String, List<String>>> pvcs = new TreeMap<>();
+    for (GroupVolume volume : volumes) {
+      pvcs.computeIfAbsent(volume.vm(), _ -> new LinkedHashMap<>())
+          .computeIfAbsent(volume.resource().orElse(""), _ -> new ArrayList<>())
+          .add(volume.pvc());
+    }
+    pvcs.values().removeIf(resources -> resources.size() < 2);
+    Map<String, Copy> known = new HashMap<>();
+    List<DiskTimes> doubts = new ArrayList<>();
+    pvcs.forEach(
+        (vm, resources) ->
+            compare(
+                    vm,
+                    resources.entrySet().stream()
+                        .map(
+                            one ->
+                                new Disk(
+                                    String.join(" and ", one.getValue()),
+                                    known.computeIfAbsent(one.getKey(), copies)))
+                        .toList())
+                .ifPresent(doubts::add));
+    return doubts;
+  }
+
+  private static Optional<DiskTimes> compare(String vm, List<Disk> disks) {
+    List<Disk> incomplete = disks.stream().filter(disk -> !disk.copy().isComplete()).toList();
+    if (incomplete.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Disk> behind = behind(incomplete, disks);
+    if (!behind.isEmpty()) {
+      boolean isCertain = behind.stream().anyMatch(disk -> disk.copy().lacksWrites());
+      return Optional.of(
+          new DiskTimes(
+              vm,
+              DiskMismatch.DIFFERENT,
+              "%s disks from different times, so a database on them may not start, or may be wrong. They were last replicated: %s"
+                  .formatted(isCertain ? "has" : "may have", times(disks))));
+    }
+    if (disks.stream().anyMatch(disk -> disk.copy().until().isEmpty())) {
+      return Optional.of(
+          new DiskTimes(
+              vm,
+              DiskMismatch.UNKNOWN,
+              "may have disks from different times. They were last replicated: " + times(disks)));
+    }
+    List<Disk> asynchronous = incomplete.stream().filter(d -> !d.copy().isSynchronous()).toList();
+    return asynchronous.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new DiskTimes(
+                vm,
+                DiskMismatch.NOT_GUARANTEED,
+                "may have disks from different times, because asynchronous replication does not keep the order of writes between disks. It applies to "
+                    + UserText.names(asynchronous, Disk::pvcs)));
+  }
+
+  private static List<Disk> behind(List<Disk> incomplete, List<Disk> all) {
+    Instant limit =
+        all.stream()
+            .flatMap(disk -> disk.copy().until().stream())
+            .max(Comparator.naturalOrder())
+            .map(newest -> newest.minus(Links.NOTICED_WITHIN))
+            .orElse(Instant.MIN);
+    return incomplete.stream()
+        .filter(disk -> disk.copy().until().filter(limit::isAfter).isPresent())
+        .toList();
+  }
+
+  /** The oldest first, so that a truncated text keeps the disks that matter. */
+  private static String times(List<Disk> disks) {
+    return disks.stream()
+        .sorted(Comparator.comparing(disk -> disk.copy().until().orElse(Instant.MIN)))
+        .map(Disk::described)
+        .collect(Collectors.joining(", "));
+  }
+
+  /** The same, followed by the way out. */
+  public DiskTimes withSnapshot(Optional<Instant> newest) {
+    return new DiskTimes(
+        vm,
+        reason,
+        UserText.line(finding, MAX_FINDING)
+            + newest
+                .map(at -> ". Its newest snapshot is from " + DataLossText.time(at))
+                .orElse(". It has no scheduled snapshot"));
+  }
+
+  public DiskMismatch reported() {
+    return new DiskMismatch(vm, reason, vm + " " + finding);
+  }
+}

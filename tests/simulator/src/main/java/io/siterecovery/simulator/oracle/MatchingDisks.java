@@ -1,0 +1,62 @@
+package io.siterecovery.simulator.oracle;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.simulator.engine.EventQueue;
+import io.siterecovery.simulator.world.DrbdResource;
+import io.siterecovery.simulator.world.Machine;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * MismatchedDisksAreReported: a failover names each VM that gets one disk with a write that is
+ * later than a write which another disk lacks.
+ *
+ * @param disks as the target had them at the transfer
+ */
+record MatchingDisks(Machine vm, List<Copy> disks) {
+
+  /** The documented limit for protocol C, and the delay of an agent's figures. */
+  private static final long UNSEEN_FOR = 40 * EventQueue.SECOND;
+
+  /**
+   * @param lacksSince when the first missing write was acknowledged
+   * @param hasUntil when the last write that it has was acknowledged
+   */
+  record Copy(String name, boolean isAsynchronous, long lacksSince, long hasUntil) {
+
+    static Copy of(DrbdResource disk, String from, String to) {
+      long last = disk.headAt(to);
+      return new Copy(
+          disk.name(),
+          disk.isAsynchronous(),
+          disk.missingAt(to, from).since(),
+          last == 0 ? 0 : disk.writtenAt(last));
+    }
+
+    boolean isBehind(Copy other) {
+      return !name.equals(other.name)
+          && other.hasUntil - lacksSince > (isAsynchronous ? 0 : UNSEEN_FOR);
+    }
+  }
+
+  /** The mismatch that this data loss does not name, if any. */
+  Optional<String> unreported(JsonNode loss) {
+    if (loss.path("diskMismatches").findValuesAsText("name").contains(vm.name())) {
+      return Optional.empty();
+    }
+    return disks.stream()
+        .flatMap(
+            old ->
+                disks.stream()
+                    .filter(old::isBehind)
+                    .map(
+                        newer ->
+                            "%s lacks writes since %s, and %s has one from %s"
+                                .formatted(
+                                    old.name(),
+                                    EventQueue.instant(old.lacksSince()),
+                                    newer.name(),
+                                    EventQueue.instant(newer.hasUntil()))))
+        .findFirst();
+  }
+}
