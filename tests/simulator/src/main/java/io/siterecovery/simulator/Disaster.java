@@ -115,6 +115,9 @@ final class Disaster extends ScheduledActions {
     if (wanted.contains(FaultKind.CABLES)) {
       wound(hosts, this::cutOff);
     }
+    if (wanted.contains(FaultKind.PORTS)) {
+      events.after(SOUND * EventQueue.SECOND, () -> blockPorts(true));
+    }
     if (wanted.contains(FaultKind.TIMEOUTS) && !oneHost) {
       // The link fails before the power, and protocol A acknowledges writes that never
       // arrive.
@@ -136,6 +139,9 @@ final class Disaster extends ScheduledActions {
   void end() {
     over = true;
     trace.log("site", () -> "the lost site or host is back");
+    if (wanted.contains(FaultKind.PORTS)) {
+      blockPorts(false);
+    }
     network.lost(lost, false);
     world.reached(lost, true);
     world.at(lost).off(false);
@@ -153,6 +159,13 @@ final class Disaster extends ScheduledActions {
     String host = hosts.remove(random.between(0, hosts.size() - 1));
     wounded.add(host);
     events.after(random.between(SOUND * EventQueue.SECOND / 2, at), () -> how.accept(host));
+  }
+
+  private void blockPorts(boolean isBlocked) {
+    world.layout().groups().stream()
+        .flatMap(group -> group.machines().stream())
+        .filter(vm -> vm.claims().size() > 1)
+        .forEach(vm -> world.hosts().port(vm.resource(vm.claims().getLast()), left, isBlocked));
   }
 
   /** If the connections break one after the other, the first peers know more. */

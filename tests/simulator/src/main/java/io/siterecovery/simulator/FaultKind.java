@@ -112,6 +112,8 @@ public enum FaultKind {
   DOUBLES,
   /** A group is failed over and back, and a GitOps tool then recreates the first Failover. */
   FAILBACKS,
+  /** Before a site is lost, the port of one disk of each VM with several is blocked. */
+  PORTS,
   /** Each disk has a replica at each site, and a tie-breaker on the quorum cluster. */
   THIRDSITE,
   /**

@@ -26,7 +26,7 @@ final class RevealingFaults {
           entry("edits-stay-there", EnumSet.of(FaultKind.EDITS)),
           entry("joiners-stay-behind", EnumSet.of(FaultKind.EDITS, FaultKind.NAMES)),
           entry("replicas-have-no-age", EnumSet.of(FaultKind.CABLES)),
-          entry("disks-always-match", EnumSet.of(FaultKind.STANDALONE)),
+          entry("disks-always-match", EnumSet.of(FaultKind.PORTS)),
           entry("disk-by-name", EnumSet.of(FaultKind.DISKS)),
           entry("deletion-is-missed", EnumSet.of(FaultKind.CLAIMS)),
           entry("first-volume-is-believed", EnumSet.of(FaultKind.DISKS)),

@@ -243,7 +243,8 @@ public final class Schedule {
             FaultKind.NETWORKS,
             FaultKind.PLACEMENT,
             FaultKind.DOUBLES,
-            FaultKind.FAILBACKS)
+            FaultKind.FAILBACKS,
+            FaultKind.PORTS)
         .filter(allowed::contains)
         .forEach(wanted::add);
     return wanted;

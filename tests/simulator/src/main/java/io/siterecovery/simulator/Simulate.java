@@ -63,7 +63,7 @@ public final class Simulate implements Callable<Integer> {
         "Operations: git, people, orders, sites, emergencies, hub, taints.",
         "DRBD: timeouts, freezes, bitmaps, standalone, unreachable, actions.",
         "Ownership and membership: records, members.",
-        "Permanent site loss in every seed: rescues. Combine it with hosts, modules, consistent, names, copies, disks, edits, half, returns, namespaces, claims, cables.",
+        "Permanent site loss in every seed: rescues. Combine it with hosts, modules, consistent, names, copies, disks, edits, half, returns, namespaces, claims, cables, ports.",
         "Must not affect the outcome: tiebreakers, verify.",
         "Users edit and clone objects: changes.",
         "Groups use selectors, included resources, mapped networks and DNS names: networks.",
@@ -73,7 +73,7 @@ public final class Simulate implements Callable<Integer> {
         "One replica at each site, in every seed: thirdsite (a tie-breaker on the quorum cluster), diskless (VMs also run on nodes without a replica), operator (the DRBD Operator's disks).",
         "Node agents alone, with arbitrary requests: requests.",
         "A ProtectionRequest, with any of the faults from calls to replication: protections.",
-        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, failbacks, protections, thirdsite, diskless and operator)."
+        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, failbacks, ports, protections, thirdsite, diskless and operator)."
       })
   private @Nullable String faults;
 

@@ -77,6 +77,11 @@ class RescuesTest {
     run(60, EnumSet.of(FaultKind.RESCUES, FaultKind.CABLES, FaultKind.HOSTS));
   }
 
+  @Test
+  void a_vm_whose_disks_stopped_replicating_at_different_times_is_named() {
+    run(40, EnumSet.of(FaultKind.RESCUES, FaultKind.PORTS, FaultKind.TIMEOUTS));
+  }
+
   private static void run(int schedules) {
     run(schedules, FAULTS);
   }

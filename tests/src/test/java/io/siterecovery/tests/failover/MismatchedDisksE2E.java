@@ -1,14 +1,14 @@
 package io.siterecovery.tests.failover;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
 import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -90,7 +90,8 @@ class MismatchedDisksE2E {
   void a_test_says_that_it_used_the_old_data_of_a_disconnected_disk() {
     String log = in.primary.field("pvc", "db-log", NAMESPACE, "{.spec.volumeName}");
     String host = in.primary.field("vmi", "db", NAMESPACE, "{.status.nodeName}");
-    assertThat(in.world.drbd().run(host, List.of("drbdadm", "disconnect", log)).exitCode()).isZero();
+    assertThat(in.world.drbd().run(host, List.of("drbdadm", "disconnect", log)).exitCode())
+        .isZero();
     eventually(
         () -> assertThat(db.condition(in.primary, "ReadyForEmergency")).startsWith("DataAtRisk"));
 
@@ -144,6 +145,9 @@ class MismatchedDisksE2E {
   }
 
   private static void eventually(Runnable assertion) {
-    await().pollInterval(Duration.ofSeconds(2)).atMost(TIMEOUT.dividedBy(3)).untilAsserted(assertion::run);
+    await()
+        .pollInterval(Duration.ofSeconds(2))
+        .atMost(TIMEOUT.dividedBy(3))
+        .untilAsserted(assertion::run);
   }
 }

@@ -91,6 +91,17 @@ public final class Hosts {
     }
   }
 
+  /** Cuts the replicas of one resource at a site off from all others. */
+  public void port(String resource, String site, boolean isBlocked) {
+    trace.log(
+        "network", () -> "the port of " + resource + (isBlocked ? " is blocked" : " is open"));
+    DrbdResource disk = world.resources().get(resource);
+    if (disk != null) {
+      disk.replicas().stream().filter(r -> r.site.equals(site)).forEach(r -> r.farCut = isBlocked);
+      disk.reconsiderLinks();
+    }
+  }
+
   /** Clears permanent faults of the host. */
   public void restore(String node) {
     world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, false);
