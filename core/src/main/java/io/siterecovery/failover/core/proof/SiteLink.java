@@ -271,7 +271,7 @@ public record SiteLink(
   private static Stream<Instant> timeOf(NodeReport report, Peer peer, boolean isCurrent) {
     return isCurrent
         ? Stream.of(lastReported(report))
-        : Stream.ofNullable(peer.lastInSyncAt()).map(at -> at.minus(clockAhead(report)));
+        : Optional.ofNullable(peer.lastInSyncAt()).map(at -> at.minus(clockAhead(report))).stream();
   }
 
   /** A VM can start from the replica that has the least data, so that one counts. */
