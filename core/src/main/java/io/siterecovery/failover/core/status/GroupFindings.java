@@ -302,6 +302,8 @@ public final class GroupFindings {
                 vm.ranAtBothSites() != null
                     && vm.ranAtBothSites().restarted()
                     && vm.ranAtBothSites().at().plus(DOUBLE_RUN_WARNING).isAfter(context.now()))
+        // The details describe the present, and would read like evidence of the damage.
+        .map(finding -> finding.withDetails(List.of()))
         .ifPresent(found::add);
   }
 

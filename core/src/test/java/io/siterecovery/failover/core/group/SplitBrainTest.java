@@ -123,6 +123,23 @@ class SplitBrainTest extends GroupScene {
   }
 
   @Test
+  void the_warning_after_a_double_run_does_not_cite_the_present_state_of_the_vm() {
+    returned.to("n2").down(CONNECTING).generation = WROTE_NOTHING;
+    target.instanceStarted = NOW.minusSeconds(60);
+    source.up().instanceStarted = NOW.minusSeconds(25);
+    replication = replication(returned.report(), active.report());
+    target.status = statuses().getLast().status();
+    source.instanceRuns = false;
+    target.instanceStarted = NOW.plusSeconds(1);
+    target.pausedBy = "PausedByUser";
+
+    assertThat(statuses().getLast().status().findings())
+        .filteredOn(finding -> finding.reason().equals("RanAtBothSites"))
+        .singleElement()
+        .satisfies(finding -> assertThat(finding.details()).isNullOrEmpty());
+  }
+
+  @Test
   void a_vm_that_ran_at_both_sites_is_reported_until_it_is_restarted() {
     returned.to("n2").down(CONNECTING).generation = WROTE_NOTHING;
     target.instanceStarted = NOW.minusSeconds(60);
