@@ -203,7 +203,7 @@ public final class Oracle {
       for (DrbdResource.OlderStart start : resource.olderStarts()) {
         foundUnless(
             Excuses.when(start.looksEqual(), Excuse.REPLICAS_LOOK_EQUAL)
-                .or(() -> Excuses.when(start.resyncedLate(), Excuse.RESYNCED_LATE)),
+                .or(() -> Excuses.when(start.cameLate(), Excuse.NEWER_REPLICA_LATE)),
             "StartsOnNewestReplica",
             "a VM started from older data: " + start.disks());
       }

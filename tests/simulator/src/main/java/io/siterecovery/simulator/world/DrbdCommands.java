@@ -34,8 +34,10 @@ public final class DrbdCommands {
     }
     replica.primary = true;
     replica.promoted = true;
-    replica.incompleteAtPromotion =
-        resource.replicas().stream().filter(r -> r.disk == DiskState.INCONSISTENT).toList();
+    replica.unusableAtPromotion =
+        resource.replicas().stream()
+            .filter(r -> !r.up || r.disk == DiskState.INCONSISTENT)
+            .toList();
     replica.forced |= !replica.quorum;
     replica.quorum = true;
     replica.links.forEach(link -> link.peerOutdated = !link.connected());

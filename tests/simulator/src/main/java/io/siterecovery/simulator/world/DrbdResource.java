@@ -32,10 +32,9 @@ public final class DrbdResource {
    *
    * @param looksEqual whether the newer disk has no data generation of its own, because the source
    *     had lost both before it noticed either loss
-   * @param resyncedLate whether the newer disk was still Inconsistent when the older one was
-   *     promoted
+   * @param cameLate whether the newer disk was Inconsistent or down when the older one was promoted
    */
-  public record OlderStart(String disks, boolean looksEqual, boolean resyncedLate) {}
+  public record OlderStart(String disks, boolean looksEqual, boolean cameLate) {}
 
   /** In milliseconds. A user may have requested a failover by then, and a failover waits 30 s. */
   private static final int MAX_DOUBT = 25_000;
@@ -283,7 +282,7 @@ public final class DrbdResource {
                 new OlderStart(
                     replica.described() + ", and " + other.described(),
                     has(Quirk.NOTICES_LATE) && other.precedes(replica),
-                    replica.forced && replica.incompleteAtPromotion.contains(other)))
+                    replica.forced && replica.unusableAtPromotion.contains(other)))
         .forEach(olderStarts::add);
   }
 

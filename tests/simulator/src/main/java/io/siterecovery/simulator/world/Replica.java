@@ -63,8 +63,8 @@ public final class Replica {
   /** Whether it was promoted by force and has had no connection since. */
   boolean forced;
 
-  /** The replicas that were Inconsistent at its last forced promotion, and so were no choice. */
-  List<Replica> incompleteAtPromotion = List.of();
+  /** The replicas that were no choice at its last forced promotion: Inconsistent, or down. */
+  List<Replica> unusableAtPromotion = List.of();
 
   DiskState disk = DiskState.UP_TO_DATE;
 
