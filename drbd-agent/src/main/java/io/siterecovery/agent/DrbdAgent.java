@@ -150,7 +150,7 @@ public final class DrbdAgent implements AutoCloseable {
 
   private void statesLost() {
     requests.ifPresent(ActionTopic::reopen);
-    supervisor.restartStream("Kafka lost this node's state records");
+    supervisor.restartStream("Kafka may have lost this node's state records");
   }
 
   private void readHistory() {

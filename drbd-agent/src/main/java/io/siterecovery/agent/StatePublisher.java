@@ -88,7 +88,7 @@ final class StatePublisher {
   private boolean failureLogged;
 
   /**
-   * @param statesLost Kafka has lost what it had acknowledged: all states are needed again
+   * @param statesLost Kafka may have lost what it had acknowledged: all states are needed again
    */
   StatePublisher(
       AgentConfig config,
@@ -261,6 +261,7 @@ final class StatePublisher {
 
   private void heartbeatDone(OptionalLong offset, @Nullable Exception error) {
     heartbeatInFlight = false;
+    arrived(offset);
     logOutcome(error);
     if (error != null) {
       completenessReported = false;
@@ -268,7 +269,6 @@ final class StatePublisher {
       planRetry(error);
       return;
     }
-    arrived(offset);
     sendHeartbeatForChanges();
     if (!heartbeatInFlight && pace.isFollowed(!cutOff.isEmpty())) {
       sendHeartbeat();
@@ -276,13 +276,13 @@ final class StatePublisher {
   }
 
   private void done(Sending sending, OptionalLong offset, @Nullable Exception error) {
+    arrived(offset);
     logOutcome(error);
     if (error != null) {
       outbox.failed(sending);
       planRetry(error);
       return;
     }
-    arrived(offset);
     outbox.acknowledged(sending);
     if (sending.incarnation().equals(incarnation)) {
       dump.remove(sending.resource());
@@ -295,7 +295,9 @@ final class StatePublisher {
   }
 
   private void arrived(OptionalLong offset) {
-    if (offset.isPresent() && progress.arrived(offset.getAsLong())) {
+    Duration failedFor =
+        failingSince == null ? Duration.ZERO : Duration.between(failingSince, Instant.now());
+    if (offset.isPresent() && progress.arrived(offset.getAsLong(), failedFor)) {
       loop.execute(statesLost);
     }
   }

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.header.Header;
@@ -76,6 +77,7 @@ final class KafkaEventReader implements EventReader {
   private final Set<TopicReading> changedTopics = new HashSet<>();
 
   private boolean assignmentChanged;
+  private boolean loginFailed;
   private boolean polling;
   private boolean changesPending;
   private boolean closed;
@@ -182,6 +184,13 @@ final class KafkaEventReader implements EventReader {
   private Future<Void> apply() {
     Set<TopicPartition> rewind = addSubscriptions();
     removeClosed();
+    if (loginFailed) {
+      // A Kafka without our user may have lost its topics too. If one has grown past our position
+      // again by now, nothing else would tell us that we are skipping its first records.
+      loginFailed = false;
+      readable().forEach(TopicReading::rewound);
+      readable().map(TopicReading::partition).forEach(rewind::add);
+    }
     Future<Void> applied = Future.succeededFuture();
     if (assignmentChanged) {
       assignmentChanged = false;
@@ -259,6 +268,7 @@ final class KafkaEventReader implements EventReader {
   }
 
   private void failed(Throwable cause) {
+    loginFailed |= cause instanceof AuthenticationException;
     if (cause instanceof TopicAuthorizationException refused) {
       for (String topic : refused.unauthorizedTopics()) {
         refuse(topic);

@@ -71,10 +71,7 @@ final class TopicReading {
     return true;
   }
 
-  /**
-   * The topic will be read from the start for a new subscription. The others skip the records that
-   * they have.
-   */
+  /** The topic will be read from the start. Subscriptions skip the records that they have. */
   void rewound() {
     lastRead = -1;
   }
