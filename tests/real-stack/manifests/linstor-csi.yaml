@@ -38,6 +38,7 @@ spec:
             - --property-namespace=Aux/topology
             - --label-by-storage-pool=false
             - --linstor-endpoint=${URL}
+            - --enable-consistency-groups
           volumeMounts: &socket
             - {name: socket, mountPath: /csi}
         - name: attacher
@@ -50,7 +51,11 @@ spec:
           volumeMounts: *socket
         - name: snapshotter
           image: stack.local/csi-snapshotter:1
-          args: [--csi-address=/csi/csi.sock, --timeout=1m, --extra-create-metadata]
+          args:
+            - --csi-address=/csi/csi.sock
+            - --timeout=1m
+            - --extra-create-metadata
+            - --feature-gates=CSIVolumeGroupSnapshot=true
           volumeMounts: *socket
         - name: resizer
           image: stack.local/csi-resizer:1

@@ -15,3 +15,4 @@ spec:
       containers:
         - name: controller
           image: stack.local/snapshot-controller:1
+          args: [--feature-gates=CSIVolumeGroupSnapshot=true]
