@@ -141,9 +141,10 @@ rules:
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshotclasses]
     verbs: [list]
+  # Those tests, and the scheduled snapshots of LINSTOR's consistency groups, take several disks at one instant.
   - apiGroups: [groupsnapshot.storage.k8s.io]
     resources: [volumegroupsnapshots]
-    verbs: [get, create, delete]
+    verbs: [get, list, create, delete]
   - apiGroups: [groupsnapshot.storage.k8s.io]
     resources: [volumegroupsnapshotclasses]
     verbs: [list]

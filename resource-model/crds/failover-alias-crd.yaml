@@ -136,6 +136,47 @@ spec:
                 x-kubernetes-validations:
                 - rule: '!self || oldSelf'
                   message: "hold can only be cleared: create a new Failover"
+              fromSnapshot:
+                description: Starts one VM that has no usable replica at the target on disks that were restored from its snapshot. pgctl restore creates those disks and sets this field.
+                type: object
+                properties:
+                  virtualMachine:
+                    description: Name of the VM.
+                    type: string
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                    maxLength: 253
+                  time:
+                    description: Time when the snapshot was taken.
+                    type: string
+                    format: date-time
+                  disks:
+                    description: The disks to replace. The old ones are kept.
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        pvc:
+                          description: Name of the VM's PVC.
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                          maxLength: 253
+                        restored:
+                          description: Name of the PVC that pgctl restore has created from its snapshot.
+                          type: string
+                          pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                          maxLength: 253
+                      required:
+                      - pvc
+                      - restored
+                    minItems: 1
+                    maxItems: 256
+                required:
+                - virtualMachine
+                - time
+                - disks
+                x-kubernetes-validations:
+                - rule: self == oldSelf
+                  message: "fromSnapshot is immutable: create a new Failover"
             required:
             - protectionGroup
             - targetCluster
@@ -158,6 +199,10 @@ spec:
               message: "partial is immutable: create a new Failover"
             - rule: self.cancel || !oldSelf.cancel
               message: "cancel cannot be unset: create a new Failover"
+            - rule: has(self.fromSnapshot) == has(oldSelf.fromSnapshot)
+              message: "fromSnapshot is immutable: create a new Failover"
+            - rule: '!has(self.fromSnapshot) || (self.failoverType == ''emergency'' && self.force && !has(self.reprotect))'
+              message: "fromSnapshot requires failoverType: emergency and force: true, and no reprotect"
           status:
             description: Most recently observed state.
             type: object
@@ -389,6 +434,10 @@ spec:
                     x-kubernetes-list-type: map
                     x-kubernetes-list-map-keys:
                     - name
+                  snapshotTime:
+                    description: "Time of the snapshot from which spec.fromSnapshot starts a VM. Its later writes are lost, and nothing is measured."
+                    type: string
+                    format: date-time
                 required:
                 - verdict
               operation:

@@ -169,6 +169,47 @@ spec:
                 items:
                   type: string
                 maxItems: 256
+              fromSnapshots:
+                description: "VMs that a failover has recovered from a snapshot. Each stays fenced until the control plane has given it the restored disks, and is then removed from this list."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    virtualMachine:
+                      description: Name of the VM.
+                      type: string
+                      pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                      maxLength: 253
+                    time:
+                      description: Time when the snapshot was taken.
+                      type: string
+                      format: date-time
+                    disks:
+                      description: The disks to replace. The old ones are kept.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          pvc:
+                            description: Name of the VM's PVC.
+                            type: string
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            maxLength: 253
+                          restored:
+                            description: Name of the PVC that pgctl restore has created from its snapshot.
+                            type: string
+                            pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                            maxLength: 253
+                        required:
+                        - pvc
+                        - restored
+                      minItems: 1
+                      maxItems: 256
+                  required:
+                  - virtualMachine
+                  - time
+                  - disks
+                maxItems: 256
             required:
             - namespace
             - group

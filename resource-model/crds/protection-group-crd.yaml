@@ -1024,12 +1024,13 @@ spec:
                           - Explain
                           - RecoverNode
                           - ReplaceNode
+                          - Restore
                         target:
                           description: "The site at which to start the VMs, or whose data a repair keeps."
                           type: string
                           maxLength: 253
                         name:
-                          description: "The Failover to watch, the step to approve, the site of the node, or the role of the site with the credential."
+                          description: "The Failover to watch, the step to approve, the site of the node, the VM to restore, or the role of the site with the credential."
                           type: string
                           maxLength: 256
                         emergency:

@@ -1282,6 +1282,9 @@ components:
         sharedFiles:
           type: "boolean"
           description: "True if multiple nodes can mount it as a file system: ReadWriteMany without volumeMode Block; otherwise absent"
+        consistencyGroup:
+          type: "string"
+          description: "Value of the label linstor.csi.linbit.com/consistency-group"
     io.siterecovery.persistent-volume.observed.v1:
       title: "io.siterecovery.persistent-volume.observed.v1"
       type: "object"

@@ -18,6 +18,7 @@ export interface Loss {
   lastContact?: LastContact;
   measurement?: string;
   measuredAt?: string;
+  snapshotTime?: string;
   diskMismatches?: { name: string; message: string }[];
 }
 
@@ -70,7 +71,9 @@ function amount({ verdict, bytes, countedBytes, lastContact, measurement }: Loss
 const span = (since: string, { time }: LastContact) => durationText((Date.parse(time) - Date.parse(since)) / 1000);
 
 function statement(loss: Loss, today: number, scope: string): string {
-  const { since, lastContact: contact } = loss;
+  const { since, snapshotTime, lastContact: contact } = loss;
+  if (isTime(snapshotTime))
+    return `${since === snapshotTime ? '' : 'at least '}the writes since the snapshot of ${timeText(snapshotTime, today)}`;
   const known = amount(loss)?.concat(scope);
   if (known && (loss.verdict === 'NoLoss' || loss.measurement === 'InFlightOnly')) return known;
   if (!contact || !isTime(contact.time) || !isTime(since)) return `${known ?? 'unknown'}${details(0, since, today)}`;
@@ -86,6 +89,7 @@ export const briefLossText = (loss: Loss | undefined): string =>
   `${briefAmount(loss)}${loss?.diskMismatches?.length ? '; disks may not match' : ''}`;
 
 function briefAmount(loss: Loss | undefined): string {
+  if (loss?.snapshotTime) return 'the writes since a snapshot';
   const known = loss && amount(loss);
   if (known || !loss?.lastContact || !isTime(loss.since)) return known ?? 'unknown';
   const { cluster, inSync } = loss.lastContact;

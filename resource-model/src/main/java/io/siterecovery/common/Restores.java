@@ -1,5 +1,6 @@
 package io.siterecovery.common;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,20 @@ public final class Restores {
 
   /** A property of such a resource: the replicas that it still has to get. */
   public static final String PENDING_REPLICAS = "Aux/siterecovery/pending-replicas";
+
+  /**
+   * The PVC whose snapshot was restored. It is a label of the new PVC, for users, and an annotation
+   * of its PersistentVolume, which tenants cannot write.
+   */
+  public static final String RESTORED_FROM = ApiGroups.PREFIX + "restored-from";
+
+  /** Makes a volume in a VM's spec use another PVC. */
+  public static void usePvc(ObjectNode volume, String claim) {
+    if (volume.remove("dataVolume") instanceof ObjectNode source) {
+      volume.set("persistentVolumeClaim", source.retain("hotpluggable"));
+    }
+    volume.withObject("/persistentVolumeClaim").put("claimName", claim);
+  }
 
   /** Where a replica is stored. */
   public record Placement(String node, String pool) {

@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
  * The PVC for which LINSTOR created a resource. LINSTOR never updates that record. CDI and other
  * populators create a volume for a temporary PVC and then bind it to the real one, so another name
  * is no evidence against a binding that Kubernetes shows.
+ *
+ * @param claim empty for a consistency group, of which only the namespace is recorded
  */
 public record VolumeOrigin(String namespace, String claim) {
 
@@ -20,10 +22,16 @@ public record VolumeOrigin(String namespace, String claim) {
 
   /** Reads the properties of a resource definition; empty if the CSI driver recorded no PVC. */
   public static Optional<VolumeOrigin> of(JsonNode properties) {
-    return properties.has(NAMESPACE) && properties.has(CLAIM)
-        ? Optional.of(
-            new VolumeOrigin(properties.path(NAMESPACE).asText(), properties.path(CLAIM).asText()))
-        : Optional.empty();
+    if (properties.has(NAMESPACE) && properties.has(CLAIM)) {
+      return Optional.of(
+          new VolumeOrigin(properties.path(NAMESPACE).asText(), properties.path(CLAIM).asText()));
+    }
+    return Optional.ofNullable(properties.path("Aux/" + ConsistencyGroups.LABEL).textValue())
+        .map(group -> new VolumeOrigin(group.split("/", 2)[0], ""));
+  }
+
+  public boolean isFor(String otherNamespace, String otherClaim) {
+    return namespace.equals(otherNamespace) && (claim.isEmpty() || claim.equals(otherClaim));
   }
 
   /** Whether this record agrees with a PersistentVolume that is bound in the namespace. */
@@ -38,7 +46,10 @@ public record VolumeOrigin(String namespace, String claim) {
 
   /** Why the disk is not used, and the fix, to follow its name. */
   public String mismatch() {
-    return "was created for PVC %s/%s according to LINSTOR. If the volume was moved on purpose, correct the properties %s and %s of its resource definition"
-        .formatted(namespace, claim, NAMESPACE, CLAIM);
+    return "was created for %s according to LINSTOR. If the volume was moved on purpose, correct the properties %s and %s of its resource definition"
+        .formatted(
+            claim.isEmpty() ? "namespace " + namespace : "PVC " + namespace + "/" + claim,
+            NAMESPACE,
+            CLAIM);
   }
 }

@@ -97,6 +97,11 @@ public final class DataLossText {
   private static String statement(DataLoss loss, @Nullable Instant today, String scope) {
     LastContact contact = loss.lastContact();
     Instant since = loss.since();
+    Instant snapshot = loss.snapshotTime();
+    if (snapshot != null) {
+      return "%sthe writes since the snapshot of %s"
+          .formatted(snapshot.equals(since) ? "" : "at least ", time(snapshot, today));
+    }
     Optional<String> amount = amount(loss).map(text -> text + scope);
     if (loss.verdict().equals("NoLoss") || isInFlightOnly(loss)) {
       return amount.orElseThrow();
@@ -127,6 +132,9 @@ public final class DataLossText {
   }
 
   private static String briefAmount(DataLoss loss) {
+    if (loss.snapshotTime() != null) {
+      return "the writes since a snapshot";
+    }
     LastContact contact = loss.lastContact();
     Instant since = loss.since();
     if (contact == null || since == null) {

@@ -3,6 +3,7 @@ package io.siterecovery.model;
 import io.siterecovery.model.crd.Names;
 import io.siterecovery.model.crd.Rule;
 import io.siterecovery.model.crd.Schema;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,14 @@ import org.jspecify.annotations.Nullable;
 @Rule(
     value = "self.cancel || !oldSelf.cancel",
     message = "cancel cannot be unset: create a new Failover")
+@Rule(
+    value = "has(self.fromSnapshot) == has(oldSelf.fromSnapshot)",
+    message = "fromSnapshot is immutable: create a new Failover")
+@Rule(
+    value =
+        "!has(self.fromSnapshot)"
+            + " || (self.failoverType == 'emergency' && self.force && !has(self.reprotect))",
+    message = "fromSnapshot requires failoverType: emergency and force: true, and no reprotect")
 public record FailoverSpec(
     @Schema(
             value = "Name of the ProtectionGroup to fail over.",
@@ -120,7 +129,43 @@ public record FailoverSpec(
         @Rule(
             value = "!self || oldSelf",
             message = "hold can only be cleared: create a new Failover")
-        @Nullable Boolean hold) {
+        @Nullable Boolean hold,
+    @Schema(
+            "Starts one VM that has no usable replica at the target on disks that were restored "
+                + "from its snapshot. pgctl restore creates those disks and sets this field.")
+        @Rule(
+            value = "self == oldSelf",
+            message = "fromSnapshot is immutable: create a new Failover")
+        @Nullable FromSnapshot fromSnapshot) {
+
+  /** A VM that gives up the writes since a snapshot. */
+  public record FromSnapshot(
+      @Schema(
+              value = "Name of the VM.",
+              pattern = Names.SUBDOMAIN,
+              maxLength = Names.SUBDOMAIN_LENGTH)
+          String virtualMachine,
+      @Schema("Time when the snapshot was taken.") Instant time,
+      @Schema(value = "The disks to replace. The old ones are kept.", minItems = 1, maxItems = 256)
+          List<RestoredPvc> disks) {
+
+    public boolean replaces(String vm, String pvc) {
+      return virtualMachine.equals(vm) && disks.stream().anyMatch(disk -> disk.pvc().equals(pvc));
+    }
+  }
+
+  /** A PVC, and the one that holds an earlier state of its data. */
+  public record RestoredPvc(
+      @Schema(
+              value = "Name of the VM's PVC.",
+              pattern = Names.SUBDOMAIN,
+              maxLength = Names.SUBDOMAIN_LENGTH)
+          String pvc,
+      @Schema(
+              value = "Name of the PVC that pgctl restore has created from its snapshot.",
+              pattern = Names.SUBDOMAIN,
+              maxLength = Names.SUBDOMAIN_LENGTH)
+          String restored) {}
 
   /** Approval for repairing replication. */
   public record Reprotect(
@@ -130,6 +175,33 @@ public record FailoverSpec(
               maxItems = 2048,
               maxLength = 32)
           @Nullable List<String> discard) {}
+
+  public FailoverSpec(
+      String protectionGroup,
+      @Nullable String protectionGroupNamespace,
+      String targetCluster,
+      @Nullable String failoverType,
+      @Nullable Boolean force,
+      @Nullable String reason,
+      @Nullable Boolean dryRun,
+      @Nullable Boolean cancel,
+      @Nullable String partial,
+      @Nullable Reprotect reprotect,
+      @Nullable Boolean hold) {
+    this(
+        protectionGroup,
+        protectionGroupNamespace,
+        targetCluster,
+        failoverType,
+        force,
+        reason,
+        dryRun,
+        cancel,
+        partial,
+        reprotect,
+        hold,
+        null);
+  }
 
   public FailoverSpec(
       String protectionGroup,

@@ -363,7 +363,10 @@ public record FailoverStatus(
                   "The VMs whose disks may be from different times. With the verdict NoLoss, all disks are from one instant. Otherwise, a VM that is not listed has only one DRBD resource, or showed no difference.",
               maxItems = Names.MEMBERS,
               key = "name")
-          @Nullable List<DiskMismatch> diskMismatches) {
+          @Nullable List<DiskMismatch> diskMismatches,
+      @Schema(
+              "Time of the snapshot from which spec.fromSnapshot starts a VM. Its later writes are lost, and nothing is measured.")
+          @Nullable Instant snapshotTime) {
 
     public static final String PENDING = "Pending";
     public static final String MEASURED = "Measured";
@@ -388,7 +391,16 @@ public record FailoverStatus(
         @Nullable String measurement,
         @Nullable Instant measuredAt) {
       this(
-          verdict, bytes, since, volumes, countedBytes, lastContact, measurement, measuredAt, null);
+          verdict,
+          bytes,
+          since,
+          volumes,
+          countedBytes,
+          lastContact,
+          measurement,
+          measuredAt,
+          null,
+          null);
     }
   }
 

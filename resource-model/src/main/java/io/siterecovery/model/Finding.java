@@ -144,7 +144,8 @@ public record Finding(
                 UNFREEZE,
                 EXPLAIN,
                 RECOVER_NODE,
-                REPLACE_NODE
+                REPLACE_NODE,
+                RESTORE
               })
           String type,
       @Schema(
@@ -153,7 +154,7 @@ public record Finding(
           @Nullable String target,
       @Schema(
               value =
-                  "The Failover to watch, the step to approve, the site of the node, or the role of the site with the credential.",
+                  "The Failover to watch, the step to approve, the site of the node, the VM to restore, or the role of the site with the credential.",
               maxLength = 256)
           @Nullable String name,
       @Schema("True for an emergency failover.") @Nullable Boolean emergency,
@@ -178,6 +179,7 @@ public record Finding(
     public static final String EXPLAIN = "Explain";
     public static final String RECOVER_NODE = "RecoverNode";
     public static final String REPLACE_NODE = "ReplaceNode";
+    public static final String RESTORE = "Restore";
 
     public static Action of(String type) {
       return named(type, null);

@@ -60,7 +60,38 @@ public record GroupOwnershipSpec(
                 "VMs that were not recovered by a failover. They stay stopped at "
                     + "both sites until another failover recovers them.",
             maxItems = Names.MEMBERS)
-        @Nullable List<String> leftBehind) {
+        @Nullable List<String> leftBehind,
+    @Schema(
+            value =
+                "VMs that a failover has recovered from a snapshot. Each stays fenced "
+                    + "until the control plane has given it the restored disks, and is then removed from this list.",
+            maxItems = Names.MEMBERS)
+        @Nullable List<FailoverSpec.FromSnapshot> fromSnapshots) {
+
+  public GroupOwnershipSpec(
+      String namespace,
+      String group,
+      Holder holder,
+      long epoch,
+      @Nullable String operation,
+      @Nullable String operationName,
+      @Nullable Instance instance,
+      @Nullable List<Past> history,
+      @Nullable String meant,
+      @Nullable List<String> leftBehind) {
+    this(
+        namespace,
+        group,
+        holder,
+        epoch,
+        operation,
+        operationName,
+        instance,
+        history,
+        meant,
+        leftBehind,
+        null);
+  }
 
   public GroupOwnershipSpec(
       String namespace,

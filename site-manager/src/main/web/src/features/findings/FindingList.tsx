@@ -15,7 +15,9 @@ function textOf({ message, details, action, about }: Finding): string {
       ? ['Run pgctl unfreeze.']
       : action?.type === 'ReplaceNode'
         ? [`If it will never return, run: pgctl node replace ${about?.name}`]
-        : (action?.commands ?? []).map(({ node, command }) => (node ? `On ${node}: ${command}` : command));
+        : action?.type === 'Restore'
+          ? [`To start from the snapshot, run: pgctl restore ${action.name} -n ${about?.namespace} --at latest`]
+          : (action?.commands ?? []).map(({ node, command }) => (node ? `On ${node}: ${command}` : command));
   return [message, ...details, ...commands].join('\n');
 }
 

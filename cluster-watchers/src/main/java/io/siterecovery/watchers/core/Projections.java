@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.siterecovery.common.CdiAnnotations;
+import io.siterecovery.common.ConsistencyGroups;
 import io.siterecovery.common.HaController;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
@@ -117,7 +118,8 @@ public final class Projections {
               tree.at("status", "phase").textOr(""),
               digest(kind, object),
               stateOf(object),
-              sharesFiles(tree) ? true : null);
+              sharesFiles(tree) ? true : null,
+              orEmpty(object.getMetadata().getLabels()).get(ConsistencyGroups.LABEL));
       case PERSISTENT_VOLUME ->
           new PersistentVolumeFact(
               meta,

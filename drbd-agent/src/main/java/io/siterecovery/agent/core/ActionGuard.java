@@ -8,6 +8,7 @@ import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 
 import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdActionRequest;
+import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
 import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether an agent may run a request, from the node's own state just before it acts.
@@ -314,19 +316,26 @@ public final class ActionGuard {
         state,
         other -> upToDate && mayBePrimary(other),
         "%s is connected and may be using this disk");
-    // The flag applies to all volumes, and an approval covers one.
-    Generation own = peer.volumes().size() == 1 ? peer.volumes().getFirst().generation() : null;
-    Generation approved = request.expected().own();
-    Generation winner = request.expected().peer();
+    // The flag applies to all volumes, so the approval must cover each of them.
+    List<Generation> own =
+        peer.volumes().stream().map(PeerVolume::generation).filter(Objects::nonNull).toList();
+    Expected expected = request.expected();
     require(
         Check.DATA_UNCHANGED,
-        own != null && own.equals(approved),
+        !own.isEmpty()
+            && own.size() == peer.volumes().size()
+            && own.equals(ofVolumes(expected.own(), expected.ownVolumes())),
         "the disk no longer has the data that was approved for discarding");
     require(
         Check.DIVERGED,
-        own != null && winner != null && own.divergedFrom(winner),
+        Generation.haveDiverged(own, ofVolumes(expected.peer(), expected.peerVolumes())),
         "the generation UUIDs of this node and %s do not show a split brain"
             .formatted(peer.name()));
+  }
+
+  private static List<Generation> ofVolumes(
+      @Nullable Generation only, @Nullable List<Generation> several) {
+    return several != null ? several : Stream.ofNullable(only).toList();
   }
 
   private Optional<Peer> peer(DrbdResourceState state) {

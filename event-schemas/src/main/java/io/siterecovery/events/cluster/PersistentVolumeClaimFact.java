@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param stateOf name of the VM whose TPM and firmware state the PVC stores
  * @param sharedFiles true if multiple nodes can mount it as a file system ({@code ReadWriteMany}
  *     without {@code volumeMode: Block}); otherwise absent
+ * @param consistencyGroup the value of linstor-csi's label for that
  */
 public record PersistentVolumeClaimFact(
     ObjectMeta meta,
@@ -18,8 +19,20 @@ public record PersistentVolumeClaimFact(
     String phase,
     @Nullable String digest,
     @Nullable String stateOf,
-    @Nullable Boolean sharedFiles)
+    @Nullable Boolean sharedFiles,
+    @Nullable String consistencyGroup)
     implements ClusterFact {
+
+  public PersistentVolumeClaimFact(
+      ObjectMeta meta,
+      @Nullable String storageClass,
+      @Nullable String volumeName,
+      String phase,
+      @Nullable String digest,
+      @Nullable String stateOf,
+      @Nullable Boolean sharedFiles) {
+    this(meta, storageClass, volumeName, phase, digest, stateOf, sharedFiles, null);
+  }
 
   public PersistentVolumeClaimFact(
       ObjectMeta meta,

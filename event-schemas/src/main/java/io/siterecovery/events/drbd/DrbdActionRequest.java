@@ -63,6 +63,9 @@ public record DrbdActionRequest(
    * @param peer the peer's generation relative to this node
    * @param approvedBytes how much of the peer's data a user has approved overwriting in a resync
    * @param verifiedBytes where a verify may resume; absent if it must cover the whole disk
+   * @param ownVolumes replaces {@code own} for a resource with several volumes, in the order of
+   *     their numbers
+   * @param peerVolumes replaces {@code peer} in the same way
    */
   public record Expected(
       List<PeerRef> sourceNodes,
@@ -70,7 +73,9 @@ public record DrbdActionRequest(
       @Nullable Generation own,
       @Nullable Generation peer,
       @Nullable Long approvedBytes,
-      @Nullable Long verifiedBytes) {
+      @Nullable Long verifiedBytes,
+      @Nullable List<Generation> ownVolumes,
+      @Nullable List<Generation> peerVolumes) {
 
     /** For the actions whose checks need only the node's own state. */
     public static final Expected NOTHING = new Expected(List.of(), false, null, null);
@@ -85,6 +90,23 @@ public record DrbdActionRequest(
         @Nullable Generation own,
         @Nullable Generation peer) {
       this(sourceNodes, outdatedAllowed, own, peer, null, null);
+    }
+
+    public Expected(
+        List<PeerRef> sourceNodes,
+        boolean outdatedAllowed,
+        @Nullable Generation own,
+        @Nullable Generation peer,
+        @Nullable Long approvedBytes,
+        @Nullable Long verifiedBytes) {
+      this(sourceNodes, outdatedAllowed, own, peer, approvedBytes, verifiedBytes, null, null);
+    }
+
+    /** Older agents know only the form for one volume. */
+    public static Expected diverged(List<Generation> own, List<Generation> peer) {
+      return own.size() == 1
+          ? new Expected(List.of(), false, own.getFirst(), peer.getFirst())
+          : new Expected(List.of(), false, null, null, null, null, own, peer);
     }
 
     public static Expected approved(long bytes) {

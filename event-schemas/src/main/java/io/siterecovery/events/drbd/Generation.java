@@ -1,5 +1,8 @@
 package io.siterecovery.events.drbd;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * Identifies the data of one volume relative to one disconnected peer. The UUIDs are 16 upper-case
  * hexadecimal digits from {@code drbdsetup get-gi}, with the lowest bit (the role) cleared.
@@ -26,8 +29,26 @@ public record Generation(String currentUuid, String bitmapUuid, long writtenKib)
    * @param other the node whose data is to be kept
    */
   public boolean divergedFrom(Generation other) {
+    return haveDiverged(List.of(this), List.of(other));
+  }
+
+  /**
+   * Whether two replicas of a resource have both written since they were last connected. They may
+   * have written to different volumes. No single volume shows a split brain then, but the two
+   * cannot be merged, because the volumes depend on each other.
+   *
+   * @param own of each volume, in the order of their numbers
+   * @param kept the same for the node whose data is to be kept
+   */
+  public static boolean haveDiverged(List<Generation> own, List<Generation> kept) {
+    return own.size() == kept.size()
+        && kept.stream().anyMatch(Generation::hasOwnWrites)
+        && IntStream.range(0, own.size()).anyMatch(i -> own.get(i).hasLeft(kept.get(i)));
+  }
+
+  /** Whether this node has written on top of a generation that it shared with the other. */
+  private boolean hasLeft(Generation other) {
     return hasOwnWrites()
-        && other.hasOwnWrites()
         && (bitmapUuid.equals(other.bitmapUuid) || bitmapUuid.equals(other.currentUuid))
         && !currentUuid.equals(other.currentUuid);
   }

@@ -2,6 +2,7 @@ package io.siterecovery.events.drbd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GenerationTest {
@@ -30,5 +31,17 @@ class GenerationTest {
   @Test
   void two_new_generations_on_a_shared_one_have_diverged() {
     assertThat(WROTE.divergedFrom(new Generation("CCCCCCCCCCCCCCCC", SHARED, 4))).isTrue();
+  }
+
+  /** Seen on DRBD 9.3.3, which then refuses to connect while one site is Primary. */
+  @Test
+  void sites_that_wrote_to_different_volumes_have_diverged() {
+    Generation idle = new Generation(SHARED, "0".repeat(16), 0);
+    assertThat(Generation.haveDiverged(List.of(WROTE, idle), List.of(idle, WROTE))).isTrue();
+    assertThat(Generation.haveDiverged(List.of(WROTE, idle), List.of(idle, idle))).isFalse();
+    assertThat(Generation.haveDiverged(List.of(idle, idle), List.of(WROTE, WROTE))).isFalse();
+    assertThat(Generation.haveDiverged(List.of(WROTE), List.of(idle, WROTE)))
+        .as("not all volumes are known")
+        .isFalse();
   }
 }

@@ -173,6 +173,19 @@ public final class FailoverObserver {
           .<Subject>map(why -> new Subject.Invalid(group, why))
           .orElseGet(Subject.Unknown::new);
     }
+    // pgctl asks with a dry run before it creates the disks.
+    Optional<String> notRestored =
+        request
+            .fromSnapshot()
+            .filter(_ -> !request.isDryRun())
+            .flatMap(
+                vm ->
+                    tenant
+                        .siteOf(request.spec().targetCluster())
+                        .flatMap(site -> views.restoredPvcProblem(group, site, vm)));
+    if (notRestored.isPresent()) {
+      return new Subject.NotRestored(notRestored.get());
+    }
     StartCheck start =
         tenant
             .siteOf(request.spec().targetCluster())

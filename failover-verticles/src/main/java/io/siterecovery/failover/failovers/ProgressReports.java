@@ -31,6 +31,8 @@ import io.siterecovery.model.FailoverStatus.Operation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,7 +134,22 @@ record ProgressReports(FailoverObserver observer, String tenant) {
             accepted.isConfirmed(),
             group.now());
     Rule rule = accepted.isEmergency() ? EmergencyProof.evaluate(situation).rule() : Rule.P;
-    return LossEstimate.of(rule, moved, accepted.source(), accepted.target(), group.now())
+    return estimate(
+        accepted,
+        group,
+        disks -> LossEstimate.of(rule, disks, accepted.source(), accepted.target(), group.now()));
+  }
+
+  private static LossEstimate estimate(
+      AcceptedFailover accepted,
+      GroupObservation group,
+      Function<Replication, LossEstimate> ofReplicas) {
+    Replication moved = moved(accepted, group);
+    return accepted
+        .fromSnapshot()
+        .filter(vm -> !moved.of(Set.of(vm.virtualMachine())).volumes().isEmpty())
+        .map(vm -> LossEstimate.fromSnapshot(vm, moved, ofReplicas))
+        .orElseGet(() -> ofReplicas.apply(moved))
         .withSnapshots(new SnapshotReport(group)::times);
   }
 
@@ -149,13 +166,14 @@ record ProgressReports(FailoverObserver observer, String tenant) {
         && (moving || accepted.isRecall() || by == Rule.P))) {
       return null;
     }
-    Replication moved = moved(accepted, group);
-    LossEstimate loss =
-        by != Rule.P && hasRunDrbdCommands(state, moved)
-            ? LossEstimate.afterPromotion(
-                by, moved, accepted.source(), accepted.target(), group.now())
-            : LossEstimate.of(by, moved, accepted.source(), accepted.target(), group.now());
-    return loss.withSnapshots(new SnapshotReport(group)::times);
+    return estimate(
+        accepted,
+        group,
+        disks ->
+            by != Rule.P && hasRunDrbdCommands(state, disks)
+                ? LossEstimate.afterPromotion(
+                    by, disks, accepted.source(), accepted.target(), group.now())
+                : LossEstimate.of(by, disks, accepted.source(), accepted.target(), group.now()));
   }
 
   /** The id of an action begins with the uid of its Failover. */

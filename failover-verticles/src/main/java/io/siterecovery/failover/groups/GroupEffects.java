@@ -38,6 +38,7 @@ public final class GroupEffects {
       case GroupEffect.CreateOwnership e -> ownerships.create(group, e.first());
       case GroupEffect.WriteOwnership e -> ownerships.write(group, e.observed(), e.next());
       case PatchVm e -> vms.patch(group, e);
+      case GroupEffect.SwitchDisks e -> vms.switchDisks(group, e);
       case GroupEffect.UnpinRevisions e -> vms.unpin(group, e);
       case GroupEffect.Fence e ->
           fences.fence(e.cluster(), group.namespace(), e.observed(), e.vms(), e.claim().toString());

@@ -281,6 +281,8 @@ public final class ProtectionGroups implements Capability {
     String what =
         switch (effect) {
           case PatchVm vm -> vm.power() + " " + vm.name() + " on " + vm.cluster();
+          case GroupEffect.SwitchDisks s ->
+              "switch the disks of " + s.name() + " on " + s.cluster();
           case GroupEffect.UnpinRevisions u ->
               "unpin " + u.fields() + " of " + u.name() + " on " + u.cluster();
           case GroupEffect.Fence f -> "fence " + f.vms() + " on " + f.cluster();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.Restores;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.adapter.Deletions;
@@ -22,7 +23,10 @@ import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.definition.DataVolumeTemplates;
+import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.model.definition.Tolerations;
+import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.KubernetesJson;
@@ -63,6 +67,38 @@ final class VmWrites {
     patch.putObject("metadata").put("resourceVersion", e.observed().meta().resourceVersion());
     e.fields().forEach(field -> patch.withObject("/spec/" + field).putNull("revisionName"));
     return write(e.cluster(), group, e.name(), e.observed(), patch);
+  }
+
+  /**
+   * The response does not enter the view, whose fact would keep the old PVCs. The watch follows.
+   */
+  Future<?> switchDisks(GroupId group, GroupEffect.SwitchDisks e) {
+    KubernetesApi site = ports.cluster(e.cluster().name());
+    return site.get(ResourceKind.VIRTUAL_MACHINE, group.namespace(), e.name())
+        .compose(
+            found ->
+                found.isEmpty()
+                    ? Future.succeededFuture()
+                    : site.mergePatch(
+                        ResourceKind.VIRTUAL_MACHINE,
+                        group.namespace(),
+                        e.name(),
+                        withRestoredDisks(KubernetesJson.tree(found.get()), e)));
+  }
+
+  private static ObjectNode withRestoredDisks(JsonNode vm, GroupEffect.SwitchDisks e) {
+    JsonNode volumes = vm.at("/spec/template/spec/volumes").deepCopy();
+    for (JsonNode volume : volumes) {
+      String restored = e.restored().get(DefinitionCopy.claimOf(volume));
+      if (restored != null) {
+        Restores.usePvc((ObjectNode) volume, restored);
+      }
+    }
+    ObjectNode patch = JsonNodeFactory.instance.objectNode();
+    patch.putObject("metadata").put("resourceVersion", e.observed().meta().resourceVersion());
+    patch.withObject("/spec/template/spec").set("volumes", volumes);
+    DataVolumeTemplates.removeUnused(patch, vm);
+    return patch;
   }
 
   /**

@@ -9,7 +9,6 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.snapshot.Schedule;
 import io.siterecovery.failover.core.snapshot.SnapshotPolicy;
@@ -117,7 +116,9 @@ public final class ScheduledSnapshots implements Capability {
 
   private Instant step(GroupId group, Schedule schedule) {
     boolean wasTaking = isTaking(group);
-    views.sites().stream().filter(views::known).forEach(site -> store.refresh(group, site));
+    views.sites().stream()
+        .filter(views::known)
+        .forEach(site -> store.refresh(observe(group), site));
     policy(group, schedule)
         .abandoned()
         .forEach(one -> store.delete(group, one, DeletionReason.SNAPSHOT_ABANDONED));
@@ -152,10 +153,11 @@ public final class ScheduledSnapshots implements Capability {
               .holdup(vm)
               .or(() -> askLinstor(group, policy.resources(vm)))
               // A failover or a test may have begun during those calls.
-              .or(() -> holdup(group, schedule));
+              .or(() -> holdup(group, schedule))
+              .or(
+                  () ->
+                      store.request(observe(group), vm, schedule.latest(policy.observed().now())));
       if (holdup.isEmpty()) {
-        ClusterId site = observe(group).activeSite().orElseThrow();
-        store.create(group, site, vm, schedule.latest(policy.observed().now()));
         store.setObstacle(group, Optional.empty());
         notBefore.remove(group);
         return runtime.now().plus(POLL_INTERVAL);

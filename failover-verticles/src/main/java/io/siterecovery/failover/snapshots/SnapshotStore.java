@@ -2,16 +2,21 @@ package io.siterecovery.failover.snapshots;
 
 import static io.vertx.core.Future.await;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.adapter.SnapshotClasses;
+import io.siterecovery.failover.adapter.SnapshotClasses.GroupSupport;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.deletion.DeletionReason;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.SnapshotObservation;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.snapshot.ConsistencyGroup;
 import io.siterecovery.failover.core.snapshot.SnapshotManifests;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
@@ -20,6 +25,7 @@ import io.siterecovery.platform.KubernetesJson;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +34,15 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads and writes a schedule's VirtualMachineSnapshots, and keeps the view current. There is no
- * watch: they change only while one is in progress, and a watch would hold every tenant's.
+ * Reads and writes a schedule's snapshots, and keeps the view current. There is no watch: they
+ * change only while one is in progress, and a watch would hold every tenant's.
  */
 final class SnapshotStore {
 
   /** Notices snapshots that a user has deleted. */
   static final Duration LIST_INTERVAL = Duration.ofMinutes(5);
+
+  private static final String DRIVER = "linstor.csi.linbit.com";
 
   private record Listing(GroupId group, ClusterId site) {}
 
@@ -48,20 +56,18 @@ final class SnapshotStore {
   }
 
   /** Reads what may have changed at a site. */
-  void refresh(GroupId group, ClusterId site) {
+  void refresh(GroupObservation observed, ClusterId site) {
+    GroupId group = observed.group();
     Instant now = services.runtime().now();
     Listing listing = new Listing(group, site);
     if (listedAt.getOrDefault(listing, Instant.MIN).plus(LIST_INTERVAL).isBefore(now)) {
-      List<Snapshot> listed =
-          await(
-                  api(site)
-                      .list(
-                          ResourceKind.VM_SNAPSHOT,
-                          group.namespace(),
-                          SnapshotManifests.selector(group)))
-              .stream()
-              .flatMap(object -> read(site, object).stream())
-              .toList();
+      List<Snapshot> listed = new ArrayList<>(list(group, site, ResourceKind.VM_SNAPSHOT));
+      if (observed.sites().stream()
+          .flatMap(one -> one.members().stream())
+          .anyMatch(vm -> ConsistencyGroup.isUsedBy(observed, vm))) {
+        SnapshotClasses.forGroups(api(site), DRIVER)
+            .ifPresent(support -> listed.addAll(list(group, site, kind(support))));
+      }
       listedAt.put(listing, now);
       update(group, all -> all.with(site, listed));
       return;
@@ -69,27 +75,59 @@ final class SnapshotStore {
     for (Snapshot before : view.snapshots(group).inProgress()) {
       if (before.site().equals(site)) {
         Optional<Snapshot> after =
-            await(api(site).get(ResourceKind.VM_SNAPSHOT, group.namespace(), before.name()))
-                .flatMap(object -> read(site, object));
+            await(api(site).get(before.kind(), group.namespace(), before.name()))
+                .flatMap(object -> read(site, before.kind(), object));
         update(group, all -> after.map(all::with).orElseGet(() -> all.without(before)));
       }
     }
   }
 
-  void create(GroupId group, ClusterId site, Member vm, Instant due) {
+  private List<Snapshot> list(GroupId group, ClusterId site, ResourceKind kind) {
+    return await(api(site).list(kind, group.namespace(), SnapshotManifests.selector(group)))
+        .stream()
+        .flatMap(object -> read(site, kind, object).stream())
+        .toList();
+  }
+
+  /** Why the active site cannot take this VM's snapshot; empty once it is requested. */
+  Optional<String> request(GroupObservation observed, Member vm, Instant due) {
+    GroupId group = observed.group();
+    ClusterId site = observed.activeSite().orElseThrow();
+    if (!ConsistencyGroup.isUsedBy(observed, vm)) {
+      create(group, site, ResourceKind.VM_SNAPSHOT, SnapshotManifests.of(group, vm, due));
+      return Optional.empty();
+    }
+    GroupSupport support = SnapshotClasses.forGroups(api(site), DRIVER).orElse(null);
+    if (support == null) {
+      return Optional.of(
+          "VM %s has a consistency group, and %s has no VolumeGroupSnapshotClass for LINSTOR. Enable group snapshots there, and apply deploy/linstor/group-snapshot-class.yaml"
+              .formatted(vm.name(), site));
+    }
+    create(
+        group,
+        site,
+        kind(support),
+        SnapshotManifests.ofConsistencyGroup(
+            kind(support), support.snapshotClass(), group, vm, due));
+    return Optional.empty();
+  }
+
+  private static ResourceKind kind(GroupSupport support) {
+    return ResourceKind.VOLUME_GROUP_SNAPSHOT.at(support.version());
+  }
+
+  private void create(GroupId group, ClusterId site, ResourceKind kind, ObjectNode manifest) {
     // After a lost response, or if another instance was faster, only a list shows the snapshot.
     Instant listed = listedAt.remove(new Listing(group, site));
     GenericKubernetesResource created =
         await(
             api(site)
                 .create(
-                    ResourceKind.VM_SNAPSHOT,
+                    kind,
                     KubernetesJson.mapper()
-                        .convertValue(
-                            SnapshotManifests.of(group, vm, due),
-                            GenericKubernetesResource.class)));
+                        .convertValue(manifest, GenericKubernetesResource.class)));
     listedAt.put(new Listing(group, site), Objects.requireNonNullElse(listed, Instant.MIN));
-    read(site, created).ifPresent(snapshot -> update(group, all -> all.with(snapshot)));
+    read(site, kind, created).ifPresent(snapshot -> update(group, all -> all.with(snapshot)));
   }
 
   void delete(GroupId group, Snapshot snapshot, DeletionReason reason) {
@@ -97,7 +135,7 @@ final class SnapshotStore {
         new Deletions(services.ports())
             .delete(
                 api(snapshot.site()),
-                ResourceKind.VM_SNAPSHOT,
+                snapshot.kind(),
                 group.namespace(),
                 snapshot.name(),
                 snapshot.uid(),
@@ -123,8 +161,10 @@ final class SnapshotStore {
     view.applySnapshots(group, change.apply(view.snapshots(group)));
   }
 
-  private Optional<Snapshot> read(ClusterId site, GenericKubernetesResource object) {
-    return SnapshotManifests.read(site, KubernetesJson.tree(object), services.runtime().now());
+  private Optional<Snapshot> read(
+      ClusterId site, ResourceKind kind, GenericKubernetesResource object) {
+    return SnapshotManifests.read(
+        site, kind, KubernetesJson.tree(object), services.runtime().now());
   }
 
   private KubernetesApi api(ClusterId site) {

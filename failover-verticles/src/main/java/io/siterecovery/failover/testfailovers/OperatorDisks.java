@@ -1,6 +1,8 @@
 package io.siterecovery.failover.testfailovers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.failover.adapter.SnapshotClasses;
+import io.siterecovery.failover.adapter.SnapshotClasses.GroupSupport;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
@@ -9,7 +11,6 @@ import io.siterecovery.failover.core.testfailover.ReplicaPreflight.SnapshotClass
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
 import io.siterecovery.failover.runtime.Ports;
-import io.siterecovery.failover.testfailovers.GroupSnapshots.Support;
 import io.siterecovery.failover.testfailovers.ReplicaPvcs.Backing;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.DrbdVolumeStatus;
@@ -128,7 +129,7 @@ final class OperatorDisks implements TestDisks {
     Map<String, Source> ordered = new HashMap<>();
     disks.forEach(
         disk -> ordered.put(disk.copy(), Objects.requireNonNull(sources.remove(disk.copy()))));
-    Optional<Support> together = groupSnapshotSupport(ports.cluster(cluster), ordered);
+    Optional<GroupSupport> together = groupSnapshotSupport(ports.cluster(cluster), ordered);
     if (together.isPresent()) {
       Set<String> vms =
           ordered.values().stream().map(s -> s.backing().vm()).collect(Collectors.toSet());
@@ -144,13 +145,13 @@ final class OperatorDisks implements TestDisks {
   }
 
   /** How to snapshot all disks at the same instant, if their driver supports it. */
-  private static Optional<Support> groupSnapshotSupport(
+  private static Optional<GroupSupport> groupSnapshotSupport(
       KubernetesApi cluster, Map<String, Source> ordered) {
     Set<String> drivers =
         ordered.values().stream().map(s -> s.backing().driver()).collect(Collectors.toSet());
     boolean isLabelled = ordered.values().stream().noneMatch(s -> s.backing().vm().isEmpty());
     return ordered.size() > 1 && drivers.size() == 1 && isLabelled
-        ? GroupSnapshots.of(cluster, drivers.iterator().next())
+        ? SnapshotClasses.forGroups(cluster, drivers.iterator().next())
         : Optional.empty();
   }
 

@@ -3,6 +3,7 @@ package io.siterecovery.failover.testfailovers;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.failover.adapter.SnapshotClasses;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight.SnapshotClass;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.TypedKind;
@@ -21,11 +22,6 @@ import java.util.Optional;
  * The DRBD Operator's replicas in one namespace of a cluster, and the snapshot classes for them.
  */
 record ReplicaPvcs(TenantView view, KubernetesApi cluster, String namespace) {
-
-  private static final List<String> DEFAULTS =
-      List.of(
-          "snapshot.storage.kubernetes.io/is-default-class",
-          "groupsnapshot.storage.kubernetes.io/is-default-class");
 
   /**
    * The PVC that backs a replica.
@@ -73,7 +69,7 @@ record ReplicaPvcs(TenantView view, KubernetesApi cluster, String namespace) {
     try {
       return await(cluster.list(ResourceKind.VOLUME_SNAPSHOT_CLASS, null, null)).stream()
           .map(KubernetesJson::tree)
-          .map(ReplicaPvcs::snapshotClass)
+          .map(SnapshotClasses::read)
           .toList();
     } catch (KubernetesFailure failure) {
       faults.add(
@@ -91,15 +87,5 @@ record ReplicaPvcs(TenantView view, KubernetesApi cluster, String namespace) {
           });
       return List.of();
     }
-  }
-
-  /** Reads a class. A VolumeGroupSnapshotClass has the same fields. */
-  static SnapshotClass snapshotClass(JsonNode found) {
-    return new SnapshotClass(
-        found.at("/metadata/name").asText(),
-        found.path("driver").asText(),
-        DEFAULTS.stream()
-            .anyMatch(mark -> found.at("/metadata/annotations").path(mark).asText().equals("true")),
-        found.path("deletionPolicy").asText().equals("Delete"));
   }
 }

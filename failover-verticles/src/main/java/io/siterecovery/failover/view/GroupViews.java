@@ -27,6 +27,7 @@ import io.siterecovery.failover.view.SiteLiveness.ReportingAgent;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.ViewLag;
+import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ResourceKind;
@@ -448,5 +449,10 @@ public final class GroupViews {
   /** The observation that a group would have if this VM were its only member. */
   public GroupObservation observeCandidate(GroupId group, String vm, Instant now) {
     return observer.observeCandidate(group, vm, now);
+  }
+
+  /** Why the VM may not be given these disks at a site. */
+  public Optional<String> restoredPvcProblem(GroupId group, String site, FromSnapshot vm) {
+    return new RestoredPvcs(view, site, group.namespace()).problem(vm);
   }
 }

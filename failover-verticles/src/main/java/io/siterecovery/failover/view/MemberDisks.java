@@ -125,7 +125,8 @@ final class MemberDisks {
         pvc.phase(),
         pvc.digest(),
         pvc.stateOf(),
-        pvc.sharedFiles());
+        pvc.sharedFiles(),
+        pvc.consistencyGroup());
   }
 
   /**

@@ -28,7 +28,8 @@ public final class Ownerships {
             .map(p -> new HistoryEntry(p.origin(), p.name(), p.uid()))
             .toList(),
         Optional.ofNullable(stored.meant()).map(Ownerships::parseDesiredState),
-        Set.copyOf(Optional.ofNullable(stored.leftBehind()).orElse(List.of())));
+        Set.copyOf(Optional.ofNullable(stored.leftBehind()).orElse(List.of())),
+        Optional.ofNullable(stored.fromSnapshots()).orElse(List.of()));
   }
 
   public static GroupOwnershipSpec write(GroupId group, Ownership ownership) {
@@ -62,6 +63,7 @@ public final class Ownerships {
             ownership.notRecovered().isEmpty()
                 ? null
                 : ownership.notRecovered().stream().sorted().toList())
+        .fromSnapshots(ownership.fromSnapshots().isEmpty() ? null : ownership.fromSnapshots())
         .build();
   }
 

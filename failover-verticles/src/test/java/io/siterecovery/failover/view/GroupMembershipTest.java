@@ -76,7 +76,14 @@ class GroupMembershipTest {
   private void own(Owner owner) {
     Ownership ownership =
         new Ownership(
-            owner, 1, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Set.of());
+            owner,
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Set.of(),
+            List.of());
     view.apply(
         new FactKey(
             FactKey.QUORUM,

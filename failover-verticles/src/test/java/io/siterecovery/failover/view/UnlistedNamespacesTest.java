@@ -86,7 +86,14 @@ class UnlistedNamespacesTest {
   private void group(String namespace, Owner holder) {
     Ownership ownership =
         new Ownership(
-            holder, 1, Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Set.of());
+            holder,
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Set.of(),
+            List.of());
     report(
         ResourceKind.GROUP_OWNERSHIP,
         namespace + ".g",

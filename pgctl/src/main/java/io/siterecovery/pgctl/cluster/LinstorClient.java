@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The LINSTOR controller of a deployment, called with the user's own permissions. */
@@ -38,9 +39,16 @@ public final class LinstorClient {
    * A successful snapshot.
    *
    * @param at by the clock of LINSTOR's controller
+   * @param volumes by their numbers
    */
   public record Snapshot(
-      String resource, String name, Instant at, List<String> nodes, long sizeKib) {}
+      String resource, String name, Instant at, List<String> nodes, Map<Integer, Volume> volumes) {}
+
+  /**
+   * @param member identifies a volume of a consistency group, whose number is used again after it
+   *     is deleted; empty for any other volume
+   */
+  public record Volume(long sizeKib, String member) {}
 
   /** A resource definition. */
   public record Definition(String resourceGroup, JsonNode properties) {}
@@ -192,7 +200,7 @@ public final class LinstorClient {
                     snapshot.path("name").asText(),
                     Instant.ofEpochMilli(snapshot.at("/snapshots/0/create_timestamp").asLong()),
                     texts(snapshot.path("nodes")),
-                    snapshot.at("/volume_definitions/0/size_kib").asLong()))
+                    volumesIn(snapshot.path("volume_definitions"), "volume_definition_props")))
         .toList();
   }
 
@@ -203,8 +211,24 @@ public final class LinstorClient {
                 new Definition(found.path("resource_group_name").asText(), found.path("props")));
   }
 
-  public int volumeCount(String resource) {
-    return api.get(path(resource) + "/volume-definitions").size();
+  public Map<Integer, Volume> volumes(String resource) {
+    return volumesIn(api.get(path(resource) + "/volume-definitions"), "props");
+  }
+
+  private static Map<Integer, Volume> volumesIn(JsonNode definitions, String properties) {
+    Map<Integer, Volume> volumes = new TreeMap<>();
+    for (JsonNode one : definitions) {
+      volumes.put(
+          one.path("volume_number").asInt(),
+          new Volume(
+              one.path("size_kib").asLong(),
+              one.path(properties).path("Aux/csi-volume-name").asText()));
+    }
+    return volumes;
+  }
+
+  public void deleteVolume(String resource, int number) {
+    check(api.delete(path(resource) + "/volume-definitions/" + number));
   }
 
   public void createDefinition(
@@ -221,7 +245,7 @@ public final class LinstorClient {
     String from = path(snapshot.resource()) + "/snapshot-restore-";
     String name = ApiServer.segment("snapshot", snapshot.name());
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("to_resource", resource);
-    if (volumeCount(resource) == 0) {
+    if (volumes(resource).isEmpty()) {
       check(api.create(from + "volume-definition/" + name, request));
     }
     if (replicas(resource).isEmpty()) {

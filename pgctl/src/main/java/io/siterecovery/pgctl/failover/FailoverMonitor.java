@@ -13,6 +13,7 @@ import io.siterecovery.pgctl.operation.FailoverLocation;
 import io.siterecovery.pgctl.operation.FailoverLocation.FailoverRequest;
 import io.siterecovery.pgctl.operation.FailoverSummary;
 import io.siterecovery.pgctl.operation.FailoverWatch;
+import io.siterecovery.pgctl.operation.Outcome;
 import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.DeploymentChoice;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the progress of one failover until it finishes. */
-final class FailoverMonitor {
+public final class FailoverMonitor {
 
   private static final int DEFAULT_DRBD_WAIT_SECONDS = 30;
 
@@ -33,7 +34,7 @@ final class FailoverMonitor {
   private final FailoverSummary summary;
   private final @Nullable Integer timeout;
 
-  FailoverMonitor(
+  public FailoverMonitor(
       Connection clusters,
       FailoverLocation location,
       FailoverRequest request,
@@ -47,6 +48,11 @@ final class FailoverMonitor {
 
   /** Returns the exit code. */
   int follow(String failover) {
+    return watchToEnd(failover).map(summary::ended).orElse(Outcome.TIMED_OUT.code());
+  }
+
+  /** Returns the final status; empty after a timeout, which it reports. */
+  public Optional<FailoverStatus> watchToEnd(String failover) {
     Integer drbdWait = clusters.settings().seconds(Settings.DRBD_WAIT_TIME);
     ProgressPrinter printer = new ProgressPrinter(terminal);
     FailoverSteps steps =
@@ -64,7 +70,10 @@ final class FailoverMonitor {
                   printer::update,
                   timeout == null ? null : Duration.ofSeconds(timeout));
     }
-    return end.map(summary::ended).orElseGet(() -> summary.timedOut(failover, steps.waiting()));
+    if (end.isEmpty()) {
+      summary.timedOut(failover, steps.waiting());
+    }
+    return end;
   }
 
   /** The operation in {@code dr-<d>} continues if the site that has the request is lost. */

@@ -246,18 +246,29 @@ public record FailoverLocation(
       boolean force,
       boolean partial,
       boolean dryRun,
-      @Nullable String reason) {
+      @Nullable String reason,
+      FailoverSpec.@Nullable FromSnapshot fromSnapshot) {
+
+    public FailoverRequest(
+        String target,
+        boolean emergency,
+        boolean force,
+        boolean partial,
+        boolean dryRun,
+        @Nullable String reason) {
+      this(target, emergency, force, partial, dryRun, reason, null);
+    }
 
     FailoverRequest asDryRun() {
-      return new FailoverRequest(target, emergency, force, partial, true, reason);
+      return new FailoverRequest(target, emergency, force, partial, true, reason, fromSnapshot);
     }
 
     public FailoverRequest forced() {
-      return new FailoverRequest(target, emergency, true, partial, dryRun, reason);
+      return new FailoverRequest(target, emergency, true, partial, dryRun, reason, fromSnapshot);
     }
 
     public FailoverRequest to(String other) {
-      return new FailoverRequest(other, emergency, force, partial, dryRun, reason);
+      return new FailoverRequest(other, emergency, force, partial, dryRun, reason, fromSnapshot);
     }
 
     public FailoverSpec spec(GroupName group, boolean central) {
@@ -270,6 +281,7 @@ public record FailoverLocation(
           .reason(reason)
           .dryRun(dryRun ? true : null)
           .partial(partial ? "Allow" : null)
+          .fromSnapshot(fromSnapshot)
           .build();
     }
   }

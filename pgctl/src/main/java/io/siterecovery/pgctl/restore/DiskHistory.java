@@ -12,9 +12,11 @@ import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.cluster.LinstorClient.Definition;
 import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
+import io.siterecovery.pgctl.cluster.LinstorClient.Volume;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -71,10 +73,7 @@ record DiskHistory(
             origin -> {
               throw refusal("the volume of PVC " + disk.claim() + " " + origin.mismatch());
             });
-    // The handle of the first volume does not show that there are others.
-    if (linstor.volumeCount(disk.resource()) > 1) {
-      throw disk.inConsistencyGroup();
-    }
+    Optional<String> member = member(linstor.volumes(disk.resource()), disk);
     Set<String> resources = new LinkedHashSet<>(List.of(disk.resource()));
     String recorded = current.properties().path(PREDECESSORS).asText();
     if (recorded.startsWith(key(vm))) {
@@ -92,6 +91,8 @@ record DiskHistory(
         current.resourceGroup(),
         resources.stream()
             .flatMap(resource -> linstor.snapshots(resource).stream())
+            .filter(
+                snapshot -> member.isPresent() && member(snapshot.volumes(), disk).equals(member))
             // Another deployment in the same LINSTOR may have a namespace of the same name.
             .filter(
                 snapshot ->
@@ -100,6 +101,10 @@ record DiskHistory(
             .sorted(Comparator.comparing(Snapshot::at))
             .toList(),
         replicas);
+  }
+
+  private static Optional<String> member(Map<Integer, Volume> volumes, VmDisk disk) {
+    return Optional.ofNullable(volumes.get(disk.number())).map(Volume::member);
   }
 
   /** A VirtualMachineRestore replaces a disk too, and leaves only these objects as a trace. */

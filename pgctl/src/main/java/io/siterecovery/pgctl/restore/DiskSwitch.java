@@ -111,10 +111,7 @@ record DiskSwitch(
     for (JsonNode volume : now.at("/spec/template/spec/volumes")) {
       String claim = claims.get(volume.path("name").asText());
       if (claim != null && volume instanceof ObjectNode edited) {
-        if (edited.remove("dataVolume") instanceof ObjectNode source) {
-          edited.set("persistentVolumeClaim", source.retain("hotpluggable"));
-        }
-        edited.withObject("/persistentVolumeClaim").put("claimName", claim);
+        Restores.usePvc(edited, claim);
       }
     }
     DataVolumeTemplates.removeUnused(now, before);

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A protected VM at the site where a restore takes place: the active site, or else the one that is
@@ -53,10 +54,15 @@ record ProtectedVm(
     }
     Copy chosen =
         copies.stream()
-            .filter(copy -> copy.site().name().equals(ownership.get().holder().at()))
+            .filter(copy -> copy.site().name().equals(home(ownership.get().holder())))
             .findFirst()
             .orElse(copies.getFirst());
     return new ProtectedVm(chosen.site(), chosen.vm(), zone.get(), token, ownership.get());
+  }
+
+  /** An interrupted failover leaves a group with its source. */
+  private static @Nullable String home(GroupOwnershipSpec.Holder holder) {
+    return holder.moving() == null ? holder.at() : holder.moving().from();
   }
 
   /** The VM at each site that can be read, the one with the newest token first. */
@@ -105,10 +111,19 @@ record ProtectedVm(
 
   /** Reads the ownership again, and refuses unless the VM's disks may be switched here now. */
   void requireSettled(Connection clusters) {
+    if (isStrandedIn(requireIdle(clusters))) {
+      throw refusal(
+          "VM %s has not been recovered on %s, so its disks cannot be switched. Follow pgctl status"
+              .formatted(name(), site.name()));
+    }
+  }
+
+  /** Returns the current ownership, unless it shows an operation, or is outdated. */
+  GroupOwnershipSpec requireIdle(Connection clusters) {
     GroupOwnershipSpec now =
         ownership(ReplicaRepair.api(clusters, "quorum"), token).orElse(ownership);
     String group = now.namespace() + "/" + now.group();
-    if (now.operation() != null || now.holder().at() == null || now.epoch() != ownership.epoch()) {
+    if (now.operation() != null || now.epoch() != ownership.epoch()) {
       throw refusal(
           "the disks were not switched, because group %s is failing over. Run this command again when that has finished"
               .formatted(group));
@@ -116,24 +131,19 @@ record ProtectedVm(
     if (token.epoch() > now.epoch()) {
       throw refusal("group %s is frozen. Run pgctl unfreeze first".formatted(group));
     }
-    if (!site.name().equals(now.holder().at())) {
-      throw refusal(
-          "VM %s cannot be read on %s, the active site of group %s. Fail the group over first, or add --copy-only to get the data on %s"
-              .formatted(name(), now.holder().at(), group, site.name()));
-    }
-    if (isLeftBehindIn(now)) {
-      throw refusal(
-          "VM %s was not recovered by the last failover, so it may not start. Follow pgctl status, or add --copy-only to get the data"
-              .formatted(name()));
-    }
+    return now;
   }
 
-  boolean mayRunHere() {
-    return site.name().equals(ownership.holder().at()) && !isLeftBehindIn(ownership);
+  /** Whether only a failover can let the VM run at this site. */
+  boolean isStranded() {
+    return isStrandedIn(ownership);
   }
 
-  private boolean isLeftBehindIn(GroupOwnershipSpec group) {
-    return group.leftBehind() != null && group.leftBehind().contains(name());
+  private boolean isStrandedIn(GroupOwnershipSpec group) {
+    return !site.name().equals(group.holder().at())
+        || (group.leftBehind() != null && group.leftBehind().contains(name()))
+        || (group.fromSnapshots() != null
+            && group.fromSnapshots().stream().anyMatch(one -> one.virtualMachine().equals(name())));
   }
 
   /** The epoch of the VM's fencing token at this site; -1 if it has none. */

@@ -3,6 +3,7 @@ package io.siterecovery.pgctl.restore;
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import io.siterecovery.common.Restores;
+import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.connection.Connection;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** What {@code pgctl restore} does and says for one VM, once the command line has been read. */
@@ -30,9 +32,11 @@ final class Restore {
   private final Terminal terminal;
   private final ProtectedVm vm;
   private final boolean yes;
+  private final boolean force;
   private final Duration timeout;
 
-  Restore(Connection clusters, ProtectedVm vm, boolean yes, Duration timeout) {
+  Restore(Connection clusters, ProtectedVm vm, boolean yes, boolean force, Duration timeout) {
+    this.force = force;
     this.clusters = clusters;
     this.terminal = clusters.terminal();
     this.vm = vm;
@@ -90,7 +94,12 @@ final class Restore {
   }
 
   Outcome restore(List<VmDisk> disks, PointInTime at, boolean copyOnly) {
-    if (!copyOnly) {
+    VmDisk.requireWholeGroups(vm, disks);
+    boolean recovers = !copyOnly && vm.isStranded();
+    if (recovers) {
+      vm.requireIdle(clusters);
+      VmDisk.requireUnshared(vm, disks);
+    } else if (!copyOnly) {
       requireSwitchable(disks);
     }
     Catalog catalog = catalog(disks);
@@ -99,32 +108,62 @@ final class Restore {
       throw refusal(noSnapshots());
     }
     RestorePoint point = at.select(points, catalog.names());
-    List<NewDisk> fresh = catalog.disks().stream().map(disk -> plan(catalog, disk, point)).toList();
-    preview(fresh, point, copyOnly);
+    List<NewResource> resources = plan(catalog, point);
+    List<NewDisk> fresh = resources.stream().flatMap(one -> one.disks().stream()).toList();
+    LinstorClient linstor = catalog.linstor();
+    Runnable markUsed = () -> resources.forEach(one -> one.markUsed(linstor));
+    preview(fresh, point);
+    if (recovers) {
+      return new SnapshotRecovery(clusters, vm, point, fresh)
+          .run(
+              yes,
+              force,
+              timeout,
+              () -> {
+                create(resources, linstor);
+                markUsed.run();
+              },
+              switchCommand(claims(fresh, disk -> disk.old().claim())));
+    }
+    describeEffect(copyOnly);
     if (!isConfirmed()) {
       return Outcome.REFUSED;
     }
-    LinstorClient linstor = catalog.linstor();
-    Map<String, String> claims = new LinkedHashMap<>();
-    for (NewDisk disk : fresh) {
-      try (var _ = new ProgressPrinter(terminal, "restoring " + disk.old().disk().name())) {
-        disk.create(vm, linstor);
-      }
-      terminal.success("Restored %s into PVC %s".formatted(disk.old().disk().name(), disk.claim()));
-      claims.put(disk.old().disk().name(), disk.claim());
-    }
-    Runnable markUsed = () -> fresh.forEach(disk -> disk.markUsed(linstor));
+    create(resources, linstor);
+    Map<String, String> claims = claims(fresh, NewDisk::claim);
     if (copyOnly) {
       markUsed.run();
       terminal.println(
           "Attach these PVCs to another VM or a pod on %s. Delete them when you are done."
               .formatted(vm.site().name()));
-      if (vm.mayRunHere()) {
+      if (!vm.isStranded()) {
         terminal.println("To run the VM on them instead: " + switchCommand(claims));
       }
       return Outcome.SUCCEEDED;
     }
     return switchDisks(claims, markUsed);
+  }
+
+  private void create(List<NewResource> resources, LinstorClient linstor) {
+    for (NewResource resource : resources) {
+      String names = UserText.names(resource.disks(), disk -> disk.old().name());
+      try (var _ = new ProgressPrinter(terminal, "restoring " + names)) {
+        resource.create(vm, linstor);
+      }
+      resource
+          .disks()
+          .forEach(
+              disk ->
+                  terminal.success(
+                      "Restored %s into PVC %s".formatted(disk.old().name(), disk.claim())));
+    }
+  }
+
+  /** A PVC for each volume of the VM's spec. */
+  private static Map<String, String> claims(List<NewDisk> disks, Function<NewDisk, String> pvc) {
+    Map<String, String> claims = new LinkedHashMap<>();
+    disks.forEach(disk -> claims.put(disk.old().name(), pvc.apply(disk)));
+    return claims;
   }
 
   /** Switches to PVCs that exist: those from before a restore, or from {@code --copy-only}. */
@@ -161,7 +200,19 @@ final class Restore {
     return new Catalog(linstor, DiskHistory.read(vm, disks, linstor, nodes), nodes, online);
   }
 
-  private NewDisk plan(Catalog catalog, DiskHistory disk, RestorePoint point) {
+  private List<NewResource> plan(Catalog catalog, RestorePoint point) {
+    return catalog.disks().stream()
+        .collect(
+            Collectors.groupingBy(
+                one -> one.disk().resource(), LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(together -> plan(catalog, together, point))
+        .toList();
+  }
+
+  private NewResource plan(Catalog catalog, List<DiskHistory> together, RestorePoint point) {
+    DiskHistory disk = together.getFirst();
     Snapshot snapshot = Objects.requireNonNull(point.snapshots().get(disk.disk().name()));
     String node =
         catalog
@@ -171,10 +222,10 @@ final class Restore {
                     refusal(
                         "the snapshot of disk %s is only on %s, which LINSTOR cannot reach. Choose another time, or bring that node back"
                             .formatted(disk.disk().name(), String.join(", ", snapshot.nodes()))));
-    return NewDisk.plan(vm, disk, snapshot, node, catalog.linstor());
+    return NewResource.plan(vm, together, snapshot, node, catalog.linstor());
   }
 
-  private void preview(List<NewDisk> fresh, RestorePoint point, boolean copyOnly) {
+  private void preview(List<NewDisk> fresh, RestorePoint point) {
     terminal.println(
         "Restore VM %s/%s on %s to %s (%s ago)"
             .formatted(
@@ -188,9 +239,9 @@ final class Restore {
     fresh.forEach(
         disk ->
             table.row(
-                disk.old().disk().name(),
+                disk.old().name(),
                 disk.snapshot().at().truncatedTo(ChronoUnit.SECONDS).toString(),
-                disk.old().disk().claim(),
+                disk.old().claim(),
                 disk.claim()));
     table.lines().forEach(terminal::println);
     terminal.println("");
@@ -200,6 +251,9 @@ final class Restore {
             "These snapshots were taken %s. They match each other only if the VM was stopped, or a guest agent had frozen its file systems."
                 ::formatted)
         .ifPresent(terminal::warning);
+  }
+
+  private void describeEffect(boolean copyOnly) {
     if (copyOnly) {
       terminal.sentence("", "", "Only the new PVCs are created. The VM is not changed.");
       return;
@@ -233,12 +287,13 @@ final class Restore {
             beforeSwitch,
             () -> {
               terminal.println("  To go back: " + switchCommand(previous));
-              claims.forEach(
-                  (disk, claim) ->
-                      terminal.println(
-                          "  If the VM is in Git, change its volume %s to persistentVolumeClaim: {claimName: %s}"
-                              .formatted(disk, claim)));
+              claims.forEach((disk, claim) -> terminal.println(gitAdvice(disk, claim)));
             });
+  }
+
+  static String gitAdvice(String disk, String claim) {
+    return "  If the VM is in Git, change its volume %s to persistentVolumeClaim: {claimName: %s}"
+        .formatted(disk, claim);
   }
 
   private String switchCommand(Map<String, String> claims) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     description = {
       "List the snapshots of a protected VM, or restore its disks from one.",
-      "The data is restored into new PVCs, and nothing is deleted. This works at the active site, also after the other site is lost. Requires access to LINSTOR's API and permission to create PersistentVolumes. Safe to run again."
+      "The data is restored into new PVCs, and nothing is deleted. This works at the active site, also after the other site is lost. If no failover can recover the VM from a lost site, this starts it at the surviving one. Requires access to LINSTOR's API and permission to create PersistentVolumes. Safe to run again."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
@@ -75,6 +75,15 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "Skip the confirmation prompt.")
   private boolean yes;
 
+  @Option(names = "--accept-loss", description = "The same as --yes.")
+  private boolean acceptLoss;
+
+  @Option(
+      names = "--force",
+      description =
+          "For a VM that no failover can recover: confirm that the lost site is powered off.")
+  private boolean force;
+
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
@@ -111,7 +120,8 @@ public final class RestoreCommand implements Callable<Integer> {
   private Outcome run() {
     ProtectedVm vm = ProtectedVm.find(clusters, name);
     Map<String, String> claims = selected(vm);
-    Restore restore = new Restore(clusters, vm, yes, Duration.ofSeconds(timeout));
+    Restore restore =
+        new Restore(clusters, vm, yes || acceptLoss, force, Duration.ofSeconds(timeout));
     if (!switchTo.isEmpty()) {
       return restore.switchTo(switchTo);
     }

@@ -85,9 +85,9 @@ record RestorePoint(Map<String, Snapshot> snapshots) {
         times().max(Comparator.naturalOrder()).orElseThrow());
   }
 
-  /** For example "4 s apart"; empty for a single disk. */
+  /** For example "4 s apart"; empty if they are from one instant. */
   Optional<String> apart() {
-    return snapshots.size() < 2
+    return spread().isZero()
         ? Optional.empty()
         : Optional.of(DurationText.of(Math.ceilDiv(spread().toMillis(), 1000)) + " apart");
   }

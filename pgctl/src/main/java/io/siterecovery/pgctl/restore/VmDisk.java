@@ -51,11 +51,8 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
 
   private static VmDisk read(ProtectedVm vm, String volume, String claim) {
     JsonNode pvc = vm.api().get(vm.path(ResourceKind.PERSISTENT_VOLUME_CLAIM, claim));
-    // A user can write any volume's name into a PVC, but not the claimRef of that volume.
     JsonNode pv =
-        Optional.ofNullable(pvc.at("/spec/volumeName").textValue())
-            .flatMap(name -> vm.api().find(vm.path(ResourceKind.PERSISTENT_VOLUME, name)))
-            .filter(found -> isReservedFor(found.at("/spec/claimRef"), pvc.path("metadata")))
+        boundVolume(vm, pvc)
             .orElseThrow(
                 () ->
                     refusal(
@@ -65,16 +62,39 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
     if (!pv.at("/spec/csi/driver").asText().equals(DRIVER)) {
       throw refusal("PVC %s is not a LINSTOR volume. Leave it out with --disk".formatted(claim));
     }
-    if (disk.resource().contains("/")) {
-      throw disk.inConsistencyGroup();
-    }
     return disk;
   }
 
-  Failure inConsistencyGroup() {
-    return refusal(
-        "PVC %s is in a consistency group, whose disks must go back together, and pgctl cannot restore such a group. Restore the VM from a backup of its guest"
-            .formatted(claim()));
+  /** A disk that went back alone would leave its consistency group. */
+  static void requireWholeGroups(ProtectedVm vm, List<VmDisk> disks) {
+    Map<String, String> others = claims(vm.object());
+    disks.forEach(disk -> others.remove(disk.name()));
+    others.forEach(
+        (name, claim) -> {
+          String resource = boundVolume(vm, pvc(vm, claim)).map(VmDisk::resourceOf).orElse("");
+          disks.stream()
+              .filter(disk -> disk.resource().equals(resource))
+              .findFirst()
+              .ifPresent(
+                  disk -> {
+                    throw refusal(
+                        "the disks %s and %s are in one consistency group, so they go back together. Add %s to --disk"
+                            .formatted(disk.name(), name, name));
+                  });
+        });
+  }
+
+  private static JsonNode pvc(ProtectedVm vm, String claim) {
+    return vm.api()
+        .find(vm.path(ResourceKind.PERSISTENT_VOLUME_CLAIM, claim))
+        .orElse(MissingNode.getInstance());
+  }
+
+  /** A user can write any volume's name into a PVC, but not the claimRef of that volume. */
+  private static Optional<JsonNode> boundVolume(ProtectedVm vm, JsonNode pvc) {
+    return Optional.ofNullable(pvc.at("/spec/volumeName").textValue())
+        .flatMap(name -> vm.api().find(vm.path(ResourceKind.PERSISTENT_VOLUME, name)))
+        .filter(found -> isReservedFor(found.at("/spec/claimRef"), pvc.path("metadata")));
   }
 
   private static boolean isReservedFor(JsonNode reference, JsonNode pvc) {
@@ -114,6 +134,16 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
   }
 
   String resource() {
-    return pv.at("/spec/csi/volumeHandle").asText().replaceFirst("/0$", "");
+    return resourceOf(pv);
+  }
+
+  private static String resourceOf(JsonNode pv) {
+    return pv.at("/spec/csi/volumeHandle").asText().split("/", 2)[0];
+  }
+
+  /** The disk's volume in its resource. Only a consistency group has several. */
+  int number() {
+    String handle = pv.at("/spec/csi/volumeHandle").asText();
+    return handle.matches("[^/]*/\\d{1,5}") ? Integer.parseInt(handle.split("/", 2)[1]) : 0;
   }
 }

@@ -20,7 +20,8 @@ record ActionCommands(Overview overview, Optional<Zone> zone) {
       return Optional.empty();
     }
     String name = finding.about() == null ? "" : finding.about().name();
-    String group = finding.about() == null ? "" : name + " -n " + finding.about().namespace();
+    String namespace = finding.about() == null ? "" : finding.about().namespace();
+    String group = name + " -n " + namespace;
     String deployment = zone.map(Zone::deployment).orElse("");
     String run = name + (overview.zones().size() > 1 ? " --deployment " + deployment : "");
     return Optional.ofNullable(
@@ -72,6 +73,12 @@ record ActionCommands(Overview overview, Optional<Zone> zone) {
           case Action.REPLACE_NODE ->
               new NextStep(
                   "If it will never return, replace it", "pgctl node replace " + name, true);
+          case Action.RESTORE ->
+              new NextStep(
+                  "If %s cannot wait, make sure that its site is off, then start it from its snapshot"
+                      .formatted(action.name()),
+                  "pgctl restore %s -n %s --at latest".formatted(action.name(), namespace),
+                  true);
           case Action.UNFREEZE ->
               new NextStep("Return them to the control plane", "pgctl unfreeze");
           case Action.EXPLAIN -> new NextStep("What to do", "pgctl explain " + finding.reason());

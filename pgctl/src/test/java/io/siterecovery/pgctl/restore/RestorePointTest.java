@@ -89,7 +89,10 @@ class RestorePointTest {
 
   private static List<Snapshot> snapshots(String seconds) {
     return Stream.of(seconds.split(" ", -1))
-        .map(at -> new Snapshot("r", at, NIGHT.plusSeconds(Long.parseLong(at)), List.of("n"), 1))
+        .map(
+            at ->
+                new Snapshot(
+                    "r", at, NIGHT.plusSeconds(Long.parseLong(at)), List.of("n"), Map.of()))
         .toList();
   }
 }

@@ -30,14 +30,7 @@ final class KubeVirt {
   static final ResourceDefinitionContext VM = kind("VirtualMachine", "virtualmachines");
   static final ResourceDefinitionContext VMI =
       kind("VirtualMachineInstance", "virtualmachineinstances");
-  static final ResourceDefinitionContext SNAPSHOT =
-      new ResourceDefinitionContext.Builder()
-          .withGroup(ResourceKind.VM_SNAPSHOT.group())
-          .withVersion(ResourceKind.VM_SNAPSHOT.version())
-          .withKind(ResourceKind.VM_SNAPSHOT.kind())
-          .withPlural(ResourceKind.VM_SNAPSHOT.plural())
-          .withNamespaced(true)
-          .build();
+  static final ResourceDefinitionContext SNAPSHOT = namespaced(ResourceKind.VM_SNAPSHOT);
   static final ResourceDefinitionContext MIGRATION =
       kind("VirtualMachineInstanceMigration", "virtualmachineinstancemigrations");
 
@@ -221,6 +214,16 @@ final class KubeVirt {
         .withVersion("v1")
         .withKind(kind)
         .withPlural(plural)
+        .withNamespaced(true)
+        .build();
+  }
+
+  static ResourceDefinitionContext namespaced(ResourceKind kind) {
+    return new ResourceDefinitionContext.Builder()
+        .withGroup(kind.group())
+        .withVersion(kind.version())
+        .withKind(kind.kind())
+        .withPlural(kind.plural())
         .withNamespaced(true)
         .build();
   }

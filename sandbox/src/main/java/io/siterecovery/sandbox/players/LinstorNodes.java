@@ -57,6 +57,11 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
             claim));
   }
 
+  /** Records the {@code <namespace>/<label>} of a consistency group, which names no PVC. */
+  void createdForGroup(String resource, String group) {
+    origins.put(resource, Map.of("Aux/linstor.csi.linbit.com/consistency-group", group));
+  }
+
   void inheritTieBreaker(String original, String copy) {
     synchronized (kernels) {
       Optional.ofNullable(kernels.resources.get(original)).stream()

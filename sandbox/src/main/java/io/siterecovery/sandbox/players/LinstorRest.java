@@ -182,6 +182,28 @@ public final class LinstorRest implements ProxiedService {
     return path.getLast().equals("resource-definitions") ? "resource_definitions" : "resources";
   }
 
+  /** A call of linstor-csi. */
+  private Response call(String method, String path, JsonNode body) {
+    return respond(new Request(method, List.of(("v1/" + path).split("/", -1)), List.of(), body));
+  }
+
+  Response takeSnapshot(String resource, String name) {
+    ObjectNode body = JSON.objectNode();
+    body.withArray("snapshots").addObject().put("name", name).put("resource_name", resource);
+    return call("POST", "actions/snapshot/multi", body);
+  }
+
+  void deleteSnapshot(String resource, String name) {
+    call(
+        "DELETE",
+        "resource-definitions/%s/snapshots/%s".formatted(resource, name),
+        JSON.missingNode());
+  }
+
+  boolean hasSeveralVolumes(String resource) {
+    return drbd.resources().sizesKib(resource).size() > 1;
+  }
+
   private Response carryOut(Request request, List<String> path) {
     return switch (path.getFirst()) {
       case "nodes" ->
@@ -408,6 +430,9 @@ public final class LinstorRest implements ProxiedService {
   }
 
   private Response volumeDefinitions(Request request, String resource) {
+    if (request.method().equals("DELETE")) {
+      return refused(500, 998, "the sandbox cannot remove a volume from a resource");
+    }
     if (request.method().equals("PUT")) {
       String node = request.body().path("override_props").path(FIRST_NODE).asText();
       firstNodes.computeIfPresent(resource, (_, before) -> node.isEmpty() ? before : node);
@@ -422,6 +447,7 @@ public final class LinstorRest implements ProxiedService {
       volumes
           .addObject()
           .put("volume_number", number)
+          .put("size_kib", sizes.get(number))
           .putObject("props")
           .put(FIRST_NODE, firstNodes.get(resource));
     }
@@ -430,8 +456,12 @@ public final class LinstorRest implements ProxiedService {
 
   /** The copy gets the original's properties, and the DRBD options of its own resource group. */
   private void restore(Snapshot from, String copy, List<String> nodes) {
-    drbd.writes()
-        .copy(LinstorSnapshots.key(from.resource(), from.name()), DrbdOperator.contentOf(copy));
+    for (int number = 0; number < from.kib().size(); number++) {
+      drbd.writes()
+          .copy(
+              LinstorSnapshots.key(from.resource(), from.name()) + "/" + number,
+              LinstorSnapshots.content(copy, number));
+    }
     override(copy, from.properties());
     firstNodes.put(copy, from.nodes().getFirst().toUpperCase(Locale.ROOT));
     drbd.resources()

@@ -137,7 +137,9 @@ final class LinstorSnapshots {
       for (JsonNode request : requests) {
         String resource = request.path("resource_name").asText();
         String name = request.path("name").asText();
-        drbd.writes().copy(DrbdOperator.contentOf(resource), key(resource, name));
+        for (int number = 0; number < drbd.resources().sizesKib(resource).size(); number++) {
+          drbd.writes().copy(content(resource, number), key(resource, name) + "/" + number);
+        }
         snapshots.put(
             key(resource, name),
             new Snapshot(
@@ -186,5 +188,9 @@ final class LinstorSnapshots {
 
   static String key(String resource, String snapshot) {
     return resource + "@" + snapshot;
+  }
+
+  static String content(String resource, int number) {
+    return DrbdOperator.contentOf(new Disk.DrbdVolume(resource, number).toString());
   }
 }

@@ -10,6 +10,7 @@ import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
 import io.siterecovery.sandbox.players.ResourceDefinition.Quorum;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -77,23 +79,65 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
       return;
     }
     String name = "pvc-" + claim.getMetadata().getUid();
-    Quantity size = claim.getSpec().getResources().getRequests().get("storage");
-    long bytes = Quantity.getAmountInBytes(size).longValue();
-    drbd.manual.sizes.put(drbd.disk(node, name), bytes);
-    if (storageClass.getProvisioner().equals(Disk.LINSTOR) && !drbd.exists(name)) {
-      drbd.create(resource(name, bytes, storageClass, node));
+    String handle = name;
+    drbd.manual.sizes.put(drbd.disk(node, name), bytes(claim));
+    if (storageClass.getProvisioner().equals(Disk.LINSTOR) && group(claim).isPresent()) {
+      handle = member(claim, storageClass, node).toString();
+    } else if (storageClass.getProvisioner().equals(Disk.LINSTOR) && !drbd.exists(name)) {
+      drbd.create(resource(name, List.of(bytes(claim)), storageClass, node));
       drbd.linstor()
           .createdFor(name, claim.getMetadata().getNamespace(), claim.getMetadata().getName());
     }
-    Response created = ClusterApi.await(api.create(VOLUMES, volume(name, claim, storageClass)));
+    Response created =
+        ClusterApi.await(api.create(VOLUMES, volume(name, handle, claim, storageClass)));
     if (created.ok()) {
       view.volumes.wrote(api.read(created, PersistentVolume.class));
     }
   }
 
+  /**
+   * The PVC's volume in the resource of its consistency group. The DRBD model cannot add a volume
+   * to a resource, so the group's PVCs must all exist by now. As in linstor-csi, the numbers do not
+   * follow the order of their names.
+   */
+  private Disk.DrbdVolume member(
+      PersistentVolumeClaim claim, StorageClass storageClass, String node) {
+    String group = group(claim).orElseThrow();
+    String name = "cg-" + UUID.nameUUIDFromBytes(group.getBytes(StandardCharsets.UTF_8));
+    List<PersistentVolumeClaim> members =
+        view.claims.all().stream()
+            .filter(other -> group(other).equals(Optional.of(group)))
+            .sorted(Comparator.comparing(Provisioner::name).reversed())
+            .toList();
+    synchronized (drbd) {
+      if (!drbd.exists(name)) {
+        drbd.create(
+            resource(name, members.stream().map(Provisioner::bytes).toList(), storageClass, node));
+        drbd.linstor().createdForGroup(name, group);
+      }
+    }
+    return new Disk.DrbdVolume(
+        name, members.stream().map(Provisioner::name).toList().indexOf(name(claim)));
+  }
+
+  private static Optional<String> group(PersistentVolumeClaim claim) {
+    return Optional.ofNullable(
+            claim.getMetadata().getLabels().get(Disk.LINSTOR + "/consistency-group"))
+        .map(label -> claim.getMetadata().getNamespace() + "/" + label);
+  }
+
+  private static String name(PersistentVolumeClaim claim) {
+    return claim.getMetadata().getName();
+  }
+
+  private static long bytes(PersistentVolumeClaim claim) {
+    return Quantity.getAmountInBytes(claim.getSpec().getResources().getRequests().get("storage"))
+        .longValue();
+  }
+
   /** The first replica is on the consumer's node, and the others at the other site. */
   private ResourceDefinition resource(
-      String name, long bytes, StorageClass storageClass, String node) {
+      String name, List<Long> bytes, StorageClass storageClass, String node) {
     List<String> others =
         drbd.nodes().stream()
             .filter(other -> !drbd.siteOf(other).equals(drbd.siteOf(node)))
@@ -104,7 +148,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
     var requested =
         new ResourceDefinition(
             name,
-            List.of(bytes),
+            bytes,
             Stream.concat(Stream.of(node), others.stream()).limit(count).toList(),
             List.of(),
             new Options(Protocol.C, Quorum.OFF));
@@ -126,7 +170,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
   }
 
   private static PersistentVolume volume(
-      String name, PersistentVolumeClaim claim, StorageClass storageClass) {
+      String name, String handle, PersistentVolumeClaim claim, StorageClass storageClass) {
     return new PersistentVolumeBuilder()
         .withNewMetadata()
         .withName(name)
@@ -140,7 +184,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
         .withCapacity(claim.getSpec().getResources().getRequests())
         .withNewCsi()
         .withDriver(storageClass.getProvisioner())
-        .withVolumeHandle(name)
+        .withVolumeHandle(handle)
         .addToVolumeAttributes(IDENTITY, "sandbox")
         .endCsi()
         .withNewClaimRef()

@@ -29,8 +29,8 @@ import java.util.concurrent.ScheduledExecutorService;
  * Simulates KubeVirt's snapshot controller, with the CSI snapshot controller and LINSTOR's CSI
  * driver behind it. As in KubeVirt, the VM is locked and its guest frozen meanwhile, the disks are
  * taken one after another, and a disk without a VolumeSnapshotClass is left out of a snapshot that
- * still succeeds. It creates no VolumeSnapshots, and does not repeat a call that LINSTOR has
- * refused.
+ * still succeeds. The snapshot of a consistency group fails, and stays in LINSTOR. It creates no
+ * VolumeSnapshots, and does not repeat a call that LINSTOR has refused.
  */
 final class VmSnapshotPlayer implements AutoCloseable {
 
@@ -187,7 +187,7 @@ final class VmSnapshotPlayer implements AutoCloseable {
         excluded.add(name);
         continue;
       }
-      disks.add(new Saved(name, pv.get().getSpec().getCsi().getVolumeHandle()));
+      disks.add(new Saved(name, Disk.drbd(pv.get()).orElseThrow().resource()));
       content
           .withArray("/spec/volumeBackups")
           .addObject()
@@ -212,12 +212,10 @@ final class VmSnapshotPlayer implements AutoCloseable {
 
   private String take(String uid, List<Saved> disks) {
     for (Saved disk : disks) {
-      ObjectNode body = JsonNodeFactory.instance.objectNode();
-      body.withArray("snapshots")
-          .addObject()
-          .put("name", "snapshot-" + uid)
-          .put("resource_name", disk.resource());
-      ProxiedService.Response response = call("POST", "actions/snapshot/multi", body);
+      ProxiedService.Response response = linstor.takeSnapshot(disk.resource(), "snapshot-" + uid);
+      if (linstor.hasSeveralVolumes(disk.resource())) {
+        return "expected one snapshot of the volume " + disk.resource();
+      }
       if (response.code() != 201) {
         return "failed to take snapshot of the volume "
             + disk.resource()
@@ -261,14 +259,12 @@ final class VmSnapshotPlayer implements AutoCloseable {
           attempt
               .error()
               .thenRun(
-                  () -> {
-                    for (Saved disk : attempt.disks()) {
-                      String path =
-                          "resource-definitions/%s/snapshots/snapshot-%s"
-                              .formatted(disk.resource(), uid);
-                      call("DELETE", path, MissingNode.getInstance());
-                    }
-                  });
+                  () ->
+                      attempt.disks().stream()
+                          .map(Saved::resource)
+                          .filter(resource -> !linstor.hasSeveralVolumes(resource))
+                          .forEach(
+                              resource -> linstor.deleteSnapshot(resource, "snapshot-" + uid)));
     }
   }
 
@@ -276,12 +272,6 @@ final class VmSnapshotPlayer implements AutoCloseable {
     return Instant.parse(snapshot.at("/metadata/creationTimestamp").asText())
         .plus(Duration.parse("PT" + snapshot.at("/spec/failureDeadline").asText("5m")))
         .isBefore(Instant.now());
-  }
-
-  private ProxiedService.Response call(String method, String path, JsonNode body) {
-    return linstor.respond(
-        new ProxiedService.Request(
-            method, List.of(("v1/" + path).split("/", -1)), List.of(), body));
   }
 
   private JsonNode read(String path) throws IOException, InterruptedException {

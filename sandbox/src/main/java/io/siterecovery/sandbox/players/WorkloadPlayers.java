@@ -77,6 +77,7 @@ public final class WorkloadPlayers implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("players").factory());
   private volatile Optional<VmSnapshotPlayer> snapshots = Optional.empty();
+  private volatile Optional<GroupSnapshotPlayer> groupSnapshots = Optional.empty();
   private boolean responded = true;
   private volatile long actsFrom = System.nanoTime();
   private volatile long virtApiFrom = System.nanoTime();
@@ -165,6 +166,7 @@ public final class WorkloadPlayers implements AutoCloseable {
       throw new IllegalStateException("interrupted while installing the snapshot API", e);
     }
     snapshots = Optional.of(new VmSnapshotPlayer(api, view, linstor, timer));
+    groupSnapshots = Optional.of(new GroupSnapshotPlayer(api, view, linstor, timer));
   }
 
   /** Installs LINSTOR's CSI driver. From then on, its volumes are attached only while it works. */
@@ -201,6 +203,7 @@ public final class WorkloadPlayers implements AutoCloseable {
     jobPlayer.close();
     cdi.ifPresent(CdiPlayer::close);
     snapshots.ifPresent(VmSnapshotPlayer::close);
+    groupSnapshots.ifPresent(GroupSnapshotPlayer::close);
     view.close();
     api.close();
   }
@@ -238,6 +241,7 @@ public final class WorkloadPlayers implements AutoCloseable {
                     view.restart();
                     cdi.ifPresent(CdiPlayer::restart);
                     snapshots.ifPresent(VmSnapshotPlayer::restart);
+                    groupSnapshots.ifPresent(GroupSnapshotPlayer::restart);
                   }
                   responded = now;
                   return now;

@@ -114,6 +114,11 @@ public enum FaultKind {
   FAILBACKS,
   /** Before a site is lost, the port of one disk of each VM with several is blocked. */
   PORTS,
+  /**
+   * A site is lost during a resync, and its VMs are started from snapshots. Runs a separate kind of
+   * schedule: {@link SnapshotSchedule}.
+   */
+  SNAPSHOTS,
   /** Each disk has a replica at each site, and a tie-breaker on the quorum cluster. */
   THIRDSITE,
   /**
@@ -190,6 +195,13 @@ public enum FaultKind {
     return faults;
   }
 
+  /** All faults for schedules that start VMs from snapshots. */
+  static Set<FaultKind> ofSnapshots() {
+    Set<FaultKind> faults = EnumSet.range(CALLS, CLOCKS);
+    faults.addAll(Set.of(AGENTS, TIMEOUTS, THIRDSITE, SNAPSHOTS));
+    return faults;
+  }
+
   static Set<FaultKind> all() {
     return EnumSet.range(CALLS, ACTIONS);
   }
@@ -235,6 +247,10 @@ public enum FaultKind {
     if (faults.contains(PROTECTIONS) && !ofProtections().containsAll(faults)) {
       throw new IllegalArgumentException(
           "with protections, the valid faults are " + write(ofProtections()));
+    }
+    if (faults.contains(SNAPSHOTS) && !ofSnapshots().containsAll(faults)) {
+      throw new IllegalArgumentException(
+          "with snapshots, the valid faults are " + write(ofSnapshots()));
     }
     return faults;
   }

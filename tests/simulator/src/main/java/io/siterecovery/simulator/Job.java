@@ -41,6 +41,12 @@ sealed interface Job {
       case "protected" ->
           new Protected(
               Integer.parseInt(parts[1]), Mode.valueOf(parts[2]), Successor.valueOf(parts[3]));
+      case "restored" ->
+          new Restored(
+              SnapshotSchedule.Event.valueOf(parts[1]),
+              Integer.parseInt(parts[2]),
+              Mode.valueOf(parts[3]),
+              Successor.valueOf(parts[4]));
       case "resumed" -> new Resumed(Boolean.parseBoolean(parts[1]), line.split(" ", 3)[2]);
       case "planned" ->
           new Planned(
@@ -100,12 +106,15 @@ sealed interface Job {
     }
 
     private Outcome run(boolean traced) {
-      if (faults.contains(FaultKind.PROTECTIONS)) {
-        try {
+      try {
+        if (faults.contains(FaultKind.PROTECTIONS)) {
           return ProtectionSchedule.seeded(seed, faults, traced);
-        } catch (RuntimeException e) {
-          return new Outcome(seed, thrown(e).violation(), 0, 0, Map.of(), List.of());
         }
+        if (faults.contains(FaultKind.SNAPSHOTS)) {
+          return SnapshotSchedule.seeded(seed, faults, Mutants.bugs(mutant), traced);
+        }
+      } catch (RuntimeException e) {
+        return new Outcome(seed, thrown(e).violation(), 0, 0, Map.of(), List.of());
       }
       return faults.contains(FaultKind.REQUESTS)
           ? GuardSchedule.run(seed, Mutants.bugs(mutant), traced)
@@ -185,6 +194,28 @@ sealed interface Job {
     public Outcome run() {
       try {
         return new ProtectionSchedule(1, 2, true, false).interrupted(at, how, who);
+      } catch (RuntimeException e) {
+        return thrown(e);
+      }
+    }
+  }
+
+  /**
+   * A VM is started from a snapshot, and something happens at one write.
+   *
+   * @param at the write; 0 for none
+   */
+  record Restored(SnapshotSchedule.Event event, int at, Mode how, Successor who) implements Job {
+
+    @Override
+    public String written() {
+      return "restored %s %d %s %s".formatted(event, at, how, who);
+    }
+
+    @Override
+    public Outcome run() {
+      try {
+        return SnapshotSchedule.disturbed(event, at, how, who);
       } catch (RuntimeException e) {
         return thrown(e);
       }

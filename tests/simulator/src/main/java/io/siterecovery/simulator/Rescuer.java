@@ -18,6 +18,7 @@ import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -43,6 +44,7 @@ final class Rescuer extends ScheduledActions {
       Pattern.compile("kubectl delete vmi (\\S+) -n ([\\w-]+)");
 
   private final String target;
+  private final BiConsumer<Group, ObjectNode> amend;
   private final Map<Group, ObjectKey> last = new HashMap<>();
   private final Map<Group, Long> endSeen = new HashMap<>();
   private final Map<String, Long> typed = new HashMap<>();
@@ -50,7 +52,21 @@ final class Rescuer extends ScheduledActions {
   private boolean over;
 
   Rescuer(EventQueue events, RandomSource random, RunTrace trace, World world, String target) {
+    this(events, random, trace, world, target, (_, _) -> {});
+  }
+
+  /**
+   * @param amend changes each Failover before it is created
+   */
+  Rescuer(
+      EventQueue events,
+      RandomSource random,
+      RunTrace trace,
+      World world,
+      String target,
+      BiConsumer<Group, ObjectNode> amend) {
     super(events, random, trace, world, Long.MAX_VALUE);
+    this.amend = amend;
     this.target = target;
   }
 
@@ -104,7 +120,7 @@ final class Rescuer extends ScheduledActions {
     return world.at(World.QUORUM).get(key);
   }
 
-  private boolean allRun(Group group) {
+  boolean allRun(Group group) {
     return group.machines().stream()
         .allMatch(
             m ->
@@ -123,6 +139,7 @@ final class Rescuer extends ScheduledActions {
     last.put(group, new ObjectKey(ResourceKind.FAILOVER, namespace, name));
     ObjectNode request = Objects.emergency(namespace, name, group, target, true);
     spec(request).put("dryRun", dryRun);
+    amend.accept(group, request);
     act(
         "user",
         () -> "requests " + name + " for " + group + " to " + target + ", with force",

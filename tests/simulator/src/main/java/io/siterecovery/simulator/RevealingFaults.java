@@ -41,6 +41,8 @@ final class RevealingFaults {
           "diskless,stubborn",
           "frontends-are-unmapped",
           "operator",
+          "old-disks-are-ignored",
+          "snapshots",
           "outage-releases-no-boot",
           "broker,nodes",
           "only-members-run-twice",

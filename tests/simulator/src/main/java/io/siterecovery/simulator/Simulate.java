@@ -73,7 +73,8 @@ public final class Simulate implements Callable<Integer> {
         "One replica at each site, in every seed: thirdsite (a tie-breaker on the quorum cluster), diskless (VMs also run on nodes without a replica), operator (the DRBD Operator's disks).",
         "Node agents alone, with arbitrary requests: requests.",
         "A ProtectionRequest, with any of the faults from calls to replication: protections.",
-        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, failbacks, ports, protections, thirdsite, diskless and operator)."
+        "VMs start from snapshots, with any of the faults from calls to clocks, agents, timeouts and thirdsite: snapshots.",
+        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, failbacks, ports, protections, snapshots, thirdsite, diskless and operator)."
       })
   private @Nullable String faults;
 

@@ -74,7 +74,8 @@ class MutantsTest {
   }
 
   static Stream<String> ofRescues() {
-    return Stream.of(Mutants.OF_RESCUES, Mutants.OF_LOSSES, Mutants.OF_START_GUARD)
+    return Stream.of(
+            Mutants.OF_RESCUES, Mutants.OF_LOSSES, Mutants.OF_SNAPSHOTS, Mutants.OF_START_GUARD)
         .flatMap(List::stream)
         .map(Mutant::name);
   }

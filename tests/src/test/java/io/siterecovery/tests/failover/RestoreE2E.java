@@ -81,8 +81,9 @@ class RestoreE2E {
     Point night = vm.firstSnapshot();
     in.world.powerOff("cluster1");
     try {
-      assertThat(new PgctlPrompt(in.world).type(vm.command("--at latest --yes")).text())
-          .contains("Fail the group over first, or add --copy-only");
+      assertThat(new PgctlPrompt(in.world).type(vm.command("--at latest --yes --force")).text())
+          .contains("newer than any snapshot", "add --copy-only");
+      assertThat(vm.claim(in.dr)).isEqualTo("survivor-disk");
       eventually(() -> in.quorum.field("pz", "prod", "dr-prod", "{.status.verdicts}"), "SiteDown");
       in.dr.apply(emergency(NAMESPACE, "survivor-lost", "survivor", true));
       completes(in.dr, NAMESPACE, "survivor-lost");
@@ -122,6 +123,59 @@ class RestoreE2E {
     }
     vm.failOver(in.primary, in.dr);
     vm.assertWentBackTo(night);
+  }
+
+  @Test
+  void a_vm_whose_site_is_lost_during_a_resync_starts_from_its_snapshot_and_fails_back() {
+    SnapshottedVm vm = SnapshottedVm.protect(in, "resync", TWO_SITES);
+    Point night = vm.firstSnapshot();
+    PgctlPrompt pgctl = new PgctlPrompt(in.world);
+    vm.loseSiteDuringResync();
+    try {
+      eventually(
+          () -> pgctl.type("status").text(), "pgctl restore resync -n production --at latest");
+      assertThat(pgctl.type(vm.command("--at latest --yes")).text())
+          .contains("--yes --force", "cluster1 is off");
+      assertThat(in.dr.ok("get", "pvc", "-n", NAMESPACE)).doesNotContain("resync-disk-2");
+
+      in.dr.apply(
+          """
+          apiVersion: siterecovery.trilio.io/v1alpha1
+          kind: Failover
+          metadata: {name: forged, namespace: production}
+          spec:
+            {protectionGroup: resync, targetCluster: dr, failoverType: emergency, force: true,
+             fromSnapshot: {virtualMachine: resync, time: "%s", disks: [{pvc: resync-disk, restored: other}]}}
+          """
+              .formatted(night.time()));
+      eventually(
+          () -> in.dr.field("failover", "forged", NAMESPACE, "{.status.message}"),
+          "PVC other has no volume that was restored from PVC resync-disk");
+      in.dr.ok("delete", "failover", "forged", "-n", NAMESPACE);
+
+      assertThat(vm.restore("--at latest --yes --force").replaceAll("\\s+", " "))
+          .contains("VM resync is recovered on cluster2", "the writes since the snapshot of");
+      vm.assertWentBackTo(night);
+    } finally {
+      in.world.drbd().resyncRate(200L << 20);
+      in.world.powerOn("cluster1");
+    }
+    vm.awaitReady(in.dr);
+    assertThat(vm.guest(in.primary)).isEmpty();
+    assertThat(in.primary.field("pvc", "resync-disk", NAMESPACE, "{.status.phase}"))
+        .isEqualTo("Bound");
+    vm.failOver(in.dr, in.primary);
+    vm.assertWentBackTo(night);
+    assertThat(
+            in.quorum.ok(
+                "get",
+                "failovers",
+                "-n",
+                "dr-prod",
+                "-o",
+                "jsonpath={.items[?(@.spec.fromSnapshot)].status.dataLoss.verdict}"))
+        .contains("Unknown")
+        .doesNotContain("NoLoss");
   }
 
   @Test

@@ -134,8 +134,9 @@ record SnapshottedVm(FailoverWorld in, String name) {
         .untilAsserted(
             () -> {
               assertThat(claim(in.dr)).isEqualTo(claim(in.primary));
-              assertThat(status(active, "{.status.virtualMachines[0].volumes[*].pvc}"))
-                  .isEqualTo(claim(active));
+              assertThat(status(active, "{.status.virtualMachines[0].volumes[*].pvc}").split(" "))
+                  .containsExactlyInAnyOrder(
+                      active.field("vm", name, NAMESPACE, "{.spec..claimName}").split(" "));
               assertThat(condition(active, "ReadyForFailover")).startsWith("Ready:");
             });
   }
@@ -168,5 +169,23 @@ record SnapshottedVm(FailoverWorld in, String name) {
             .formatted(snapshot, NAMESPACE, name));
     eventually(() -> site.field("vmsnapshot", snapshot, NAMESPACE, "{.status.phase}"), "Succeeded");
     awaitUnlocked(site);
+  }
+
+  /** The caller powers cluster1 on again, and resets the rate of resyncs. */
+  void loseSiteDuringResync() {
+    in.world.drbd().resyncRate(1);
+    missWrites();
+    in.world.healReplication();
+    eventually(() -> status(in.dr, "{.status.syncState}"), "Syncing");
+    in.world.powerOff("cluster1");
+    eventually(() -> in.quorum.field("pz", "prod", "dr-prod", "{.status.verdicts}"), "SiteDown");
+  }
+
+  /** Cuts the link, and returns once the guest has written without it. */
+  void missWrites() {
+    in.world.cutReplication();
+    eventually(() -> condition(in.primary, "ReadyForEmergency"), "DataAtRisk");
+    long before = writes();
+    await().atMost(TIMEOUT).until(() -> writes() > before);
   }
 }

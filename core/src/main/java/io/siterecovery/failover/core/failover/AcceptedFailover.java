@@ -5,8 +5,10 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
+import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
  * @param recalled VMs that an earlier failover did not recover, and that this one recovers at the
  *     target, which already owns the group. Empty if the failover covers the whole group
  * @param wasHeld replication was verified under a hold, and the {@link HeldProof} still stands
+ * @param fromSnapshot the VM that starts on restored disks instead of its replicas
  */
 public record AcceptedFailover(
     String uid,
@@ -38,7 +41,8 @@ public record AcceptedFailover(
     FailoverTimeouts limits,
     List<NotRecovered> notRecovered,
     Set<String> recalled,
-    boolean wasHeld) {
+    boolean wasHeld,
+    Optional<FromSnapshot> fromSnapshot) {
 
   public AcceptedFailover {
     notRecovered = List.copyOf(notRecovered);
@@ -71,7 +75,8 @@ public record AcceptedFailover(
         limits,
         List.of(),
         Set.of(),
-        false);
+        false,
+        Optional.empty());
   }
 
   public enum Kind {
@@ -123,7 +128,8 @@ public record AcceptedFailover(
         limits,
         left,
         recall,
-        held);
+        held,
+        fromSnapshot);
   }
 
   /**

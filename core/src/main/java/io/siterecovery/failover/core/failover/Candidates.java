@@ -28,6 +28,12 @@ record Candidates(
    * @param over the deadline has passed, so missing facts are no longer awaited
    */
   Result toFailOver(boolean over) {
+    return request.fromSnapshot().isPresent()
+        ? new SnapshotStart(this).toFailOver(over)
+        : withReplicas(over);
+  }
+
+  Result withReplicas(boolean over) {
     Set<String> leftBefore = new TreeSet<>(ownership().notRecoveredAt(source));
     Set<String> moving = members();
     moving.removeAll(leftBefore);
@@ -98,6 +104,11 @@ record Candidates(
     return names;
   }
 
+  /** The same candidates for a request without {@code fromSnapshot}. */
+  Candidates withoutSnapshot() {
+    return new Candidates(request.withoutSnapshot(), observed, group, source, target);
+  }
+
   private ObservedGroup all(Set<String> vms) {
     return vms.containsAll(members()) ? group.observed() : group.parts().of(vms);
   }
@@ -153,13 +164,14 @@ record Candidates(
 
   private Situation situation(ObservedGroup part) {
     return new Situation(
-        part.replication(),
-        source,
-        target,
-        Optional.empty(),
-        Readiness.isReachable(part, source),
-        Optional.empty(),
-        request.isForced(),
-        observed.now());
+            part.replication(),
+            source,
+            target,
+            Optional.empty(),
+            Readiness.isReachable(part, source),
+            Optional.empty(),
+            request.isForced(),
+            observed.now())
+        .starting(request.fromSnapshot());
   }
 }

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.proof.AbandonedDisks;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence;
@@ -40,6 +41,11 @@ final class EmergencyPreflight {
               .filter(d -> !d.since().plus(DRBD_DETECTION_TIME).isAfter(situation.now()))
               .isPresent();
       return noticed ? new FailoverCheck.Refused(alive) : new FailoverCheck.NotYet(alive);
+    }
+    List<ProofGap> notLost = new AbandonedDisks(situation).gaps();
+    if (!notLost.isEmpty()) {
+      return refused(
+          notLost, new EmergencyCause.DisksNotLost(group, status, ProofGap.issues(notLost)));
     }
     List<ProofGap> never = EmergencyProof.vetoes(situation);
     if (!never.isEmpty()) {

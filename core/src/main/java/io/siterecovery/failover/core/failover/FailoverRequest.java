@@ -58,6 +58,10 @@ public record FailoverRequest(
         .orElse(List.of());
   }
 
+  public Optional<FailoverSpec.FromSnapshot> fromSnapshot() {
+    return Optional.ofNullable(spec.fromSnapshot());
+  }
+
   public boolean isDryRun() {
     return Boolean.TRUE.equals(spec.dryRun());
   }
@@ -68,14 +72,15 @@ public record FailoverRequest(
 
   /** The same request, cancelled. */
   public FailoverRequest asCancelled() {
-    return new FailoverRequest(
-        uid,
-        name,
-        origin,
-        originName,
-        requestedAt,
-        FailoverSpecBuilder.builder(spec).cancel(true).build(),
-        restored);
+    return with(FailoverSpecBuilder.builder(spec).cancel(true).build());
+  }
+
+  FailoverRequest withoutSnapshot() {
+    return with(FailoverSpecBuilder.builder(spec).fromSnapshot(null).build());
+  }
+
+  private FailoverRequest with(FailoverSpec other) {
+    return new FailoverRequest(uid, name, origin, originName, requestedAt, other, restored);
   }
 
   public boolean hasHold() {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Turns an accepted request into its plan and first step, or into the result of a dry run. */
 final class FailoverStart {
@@ -134,7 +135,11 @@ final class FailoverStart {
         request.kind(),
         request.isForced(),
         observed.now(),
-        observed.limits());
+        observed.limits(),
+        List.of(),
+        Set.of(),
+        false,
+        request.fromSnapshot());
   }
 
   private FailoverStart() {}

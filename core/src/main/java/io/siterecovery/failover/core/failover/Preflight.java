@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.refusal.Cause;
+import io.siterecovery.failover.core.refusal.EmergencyCause;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.refusal.RequestCause;
 import io.siterecovery.failover.core.status.Diagnosis;
@@ -55,6 +56,9 @@ public final class Preflight {
      * @param why what is wrong with its spec
      */
     record Invalid(GroupId object, String why) implements Subject {}
+
+    /** The target does not show the disks that {@code spec.fromSnapshot} names. */
+    record NotRestored(String why) implements Subject {}
 
     /**
      * @param parts the same facts for a subset of its VMs
@@ -151,6 +155,8 @@ public final class Preflight {
           new Failed(new RequestCause.AmbiguousGroup(name, candidates));
       case Subject.Invalid(var object, var why) ->
           new Failed(new RequestCause.InvalidGroup(object, why));
+      case Subject.NotRestored(var why) ->
+          waitOrFail(pending, observed, new EmergencyCause.NotRestored(target, why));
       case Subject.Known known -> evaluate(pending, request, observed, target, known);
     };
   }

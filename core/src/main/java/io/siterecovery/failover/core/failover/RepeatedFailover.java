@@ -48,6 +48,14 @@ final class RepeatedFailover {
     Candidates here = new Candidates(request, observed, known, target, target);
     Set<String> behind = here.members();
     behind.retainAll(at.ownership().orElseThrow().notRecoveredAt(target));
+    if (request.fromSnapshot().isPresent()) {
+      ClusterId from =
+          at.sides().keySet().stream()
+              .filter(site -> !site.equals(target))
+              .findFirst()
+              .orElseThrow();
+      return fromSnapshot(pending, new Candidates(request, observed, known, from, target), behind);
+    }
     Set<String> others = here.members();
     others.removeAll(behind);
     List<NotRecovered> unfit = here.unableToStart(others);
@@ -80,6 +88,15 @@ final class RepeatedFailover {
           : new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
     }
     return begin(pending, request, observed, accepted(here).withNotRecovered(out));
+  }
+
+  private static FailoverState fromSnapshot(Pending pending, Candidates from, Set<String> behind) {
+    SnapshotStart start = new SnapshotStart(from);
+    Observed observed = from.observed();
+    return start.toRecall(behind, isOver(pending, observed))
+            instanceof PartialFailover.Blocked(var why)
+        ? waitOrRefuse(pending, observed, why)
+        : begin(pending, from.request(), observed, accepted(from).recalling(Set.of(start.vm())));
   }
 
   private static PartialFailover.Result recall(Candidates from, Set<String> vms, boolean over) {

@@ -193,6 +193,7 @@ record Verification(
         observed.inspection(),
         accepted.isConfirmed(),
         waited,
-        observed.now());
+        observed.now(),
+        accepted.fromSnapshot());
   }
 }

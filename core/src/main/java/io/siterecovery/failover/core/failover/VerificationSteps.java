@@ -453,9 +453,16 @@ final class VerificationSteps {
   }
 
   private Ownership granted(Ownership closed) {
-    return accepted.isRecall()
-        ? closed.recalled(recoveredVms())
-        : closed.grant(accepted.target(), NotRecovered.names(accepted.notRecovered()));
+    Set<String> left = NotRecovered.names(accepted.notRecovered());
+    Ownership granted =
+        accepted.isRecall()
+            ? closed.recalled(recoveredVms())
+            : closed.grant(accepted.target(), left);
+    return accepted
+        .fromSnapshot()
+        .filter(vm -> !left.contains(vm.virtualMachine()))
+        .map(granted::starting)
+        .orElse(granted);
   }
 
   private boolean isGranted(Ownership ownership) {

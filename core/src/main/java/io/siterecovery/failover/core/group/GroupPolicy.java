@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
 import io.siterecovery.failover.core.group.power.PowerPolicy;
+import io.siterecovery.failover.core.group.power.SnapshotDisks;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -79,6 +80,9 @@ public final class GroupPolicy {
       }
     }
     wanted.addAll(applyPendingDesiredState(current));
+    if (hasSwitchedDisks(ownership)) {
+      wanted.add(new WriteOwnership(current, ownership.switched()));
+    }
     if (wanted.isEmpty()) {
       return;
     }
@@ -89,6 +93,18 @@ public final class GroupPolicy {
     } else {
       actions.add(new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
     }
+  }
+
+  /** The record must go, or it would undo a user's return to the old disks. */
+  private boolean hasSwitchedDisks(Ownership ownership) {
+    return !ownership.fromSnapshots().isEmpty()
+        && ownership.lock().isEmpty()
+        && ownership.pendingState().isEmpty()
+        && observed
+            .activeSite()
+            .flatMap(observed::site)
+            .filter(site -> site.known() && SnapshotDisks.toSwitch(site, ownership).isEmpty())
+            .isPresent();
   }
 
   /**

@@ -92,6 +92,20 @@ public record DiskTimes(String vm, String reason, String finding) {
     return doubts;
   }
 
+  /**
+   * @param kept the PVCs that a VM keeps while its other disks go back to a snapshot
+   */
+  static Optional<DiskTimes> besideSnapshot(String vm, List<String> kept) {
+    return kept.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new DiskTimes(
+                vm,
+                DiskMismatch.DIFFERENT,
+                "may have disks from different times, because these do not go back to the snapshot: "
+                    + UserText.names(kept, pvc -> pvc)));
+  }
+
   private static Optional<DiskTimes> compare(String vm, List<Disk> disks) {
     List<Disk> incomplete = disks.stream().filter(disk -> !disk.copy().isComplete()).toList();
     if (incomplete.isEmpty()) {

@@ -9,11 +9,13 @@ import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
+import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import io.siterecovery.model.FailoverStatus.LastContact;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -28,6 +30,7 @@ import java.util.stream.Stream;
  * @param countedBytes what the source last counted as missing; no upper limit
  * @param lastContact empty unless the source is unreachable
  * @param mismatches the VMs whose disks may be from different times
+ * @param snapshot the time of the snapshot from which a VM starts
  */
 public record LossEstimate(
     Outcome outcome,
@@ -36,7 +39,8 @@ public record LossEstimate(
     List<String> volumes,
     long countedBytes,
     Optional<LastContact> lastContact,
-    List<DiskTimes> mismatches) {
+    List<DiskTimes> mismatches,
+    Optional<Instant> snapshot) {
 
   public enum Outcome {
     NO_LOSS("NoLoss"),
@@ -61,7 +65,7 @@ public record LossEstimate(
 
   public LossEstimate(
       Outcome outcome, Optional<Long> bytes, Optional<Instant> inSyncAt, List<String> volumes) {
-    this(outcome, bytes, inSyncAt, volumes, 0, Optional.empty(), List.of());
+    this(outcome, bytes, inSyncAt, volumes, 0, Optional.empty(), List.of(), Optional.empty());
   }
 
   /**
@@ -101,7 +105,38 @@ public record LossEstimate(
                 .toList(),
             countedBytes,
             Optional.empty(),
-            mismatches);
+            mismatches,
+            snapshot);
+  }
+
+  /**
+   * The loss if a VM starts from a snapshot. No figure is known for it, and none may be measured:
+   * that the old replicas are in sync again says nothing about the disks that the VM has now.
+   *
+   * @param estimate of the disks that are not replaced
+   */
+  public static LossEstimate fromSnapshot(
+      FromSnapshot vm, Replication all, Function<Replication, LossEstimate> estimate) {
+    Replication kept = all.filter(disk -> !vm.replaces(disk.vm(), disk.pvc()));
+    LossEstimate others = estimate.apply(kept);
+    List<String> newer =
+        kept.of(Set.of(vm.virtualMachine())).volumes().stream().map(GroupVolume::pvc).toList();
+    return new LossEstimate(
+        Outcome.UNKNOWN,
+        Optional.empty(),
+        others.inSyncAt.map(at -> at.isBefore(vm.time()) ? at : vm.time()),
+        Stream.concat(
+                vm.disks().stream()
+                    .map(disk -> "%s (): replaced by %s".formatted(disk.pvc(), disk.restored())),
+                others.volumes.stream())
+            .toList(),
+        0,
+        Optional.empty(),
+        Stream.concat(
+                DiskTimes.besideSnapshot(vm.virtualMachine(), newer).stream(),
+                others.mismatches.stream().filter(one -> !one.vm().equals(vm.virtualMachine())))
+            .toList(),
+        Optional.of(vm.time()));
   }
 
   /**
@@ -139,7 +174,8 @@ public record LossEstimate(
         worst.lastContact(),
         worst.outcome() == Outcome.NO_LOSS
             ? List.of()
-            : DiskTimes.of(replication.volumes(), links.andThen(copies)));
+            : DiskTimes.of(replication.volumes(), links.andThen(copies)),
+        Optional.empty());
   }
 
   /**
@@ -157,7 +193,8 @@ public record LossEstimate(
         lastContact,
         mismatches.stream()
             .map(one -> one.withSnapshot(snapshots.apply(one.vm()).stream().findFirst()))
-            .toList());
+            .toList(),
+        snapshot);
   }
 
   static LossEstimate of(Rule rule, SiteLink link) {
@@ -180,7 +217,8 @@ public record LossEstimate(
         List.of(),
         Math.max(link.measured(), marked),
         LastContacts.of(link),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   private static LossEstimate none(Instant now) {
@@ -202,7 +240,8 @@ public record LossEstimate(
                 .filter(one -> one.outcome != Outcome.NO_LOSS)
                 .map(LossEstimate::lastContact)
                 .toList()),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   private static List<String> lastReports(Replication replication, Instant now) {

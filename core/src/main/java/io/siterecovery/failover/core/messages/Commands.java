@@ -143,6 +143,10 @@ public final class Commands {
     return "pgctl failover " + named(group) + " --emergency --force";
   }
 
+  public static String listSnapshots(GroupId group, String vm) {
+    return "pgctl restore %s -n %s --list".formatted(vm, group.namespace());
+  }
+
   public static String reprotect(GroupId group) {
     return "pgctl reprotect " + named(group);
   }

@@ -97,6 +97,33 @@ final class EmergencyMessages {
                   "to continue with the data on %s, run %s",
                   c.target(), Commands.forceFailover(c.group()))
               .details(List.of(c.sourceStatus()));
+      case EmergencyCause.DisksNotLost c ->
+          Message.of(
+                  Reason.SNAPSHOT_REFUSED,
+                  "no VM of %s starts from a snapshot while its own disks may be usable or in use",
+                  c.group())
+              .next("run pgctl status, and follow its advice")
+              .details(details(c.sourceStatus(), c.issues()));
+      case EmergencyCause.RecoverableWithoutSnapshot c ->
+          Message.of(
+                  Reason.SNAPSHOT_REFUSED,
+                  "VMs of %s can be recovered from their replicas, which are newer than any snapshot",
+                  c.group())
+              .next(
+                  "recover those first. To do so, %s",
+                  Commands.runForcedEmergency(c.group(), c.target()));
+      case EmergencyCause.NotStranded c ->
+          Message.of(
+                  Reason.SNAPSHOT_REFUSED,
+                  "%s has no VM %s that waits to be recovered from another site",
+                  c.group(),
+                  c.vm())
+              .next(
+                  "to restore a VM at its active site, run %s",
+                  Commands.listSnapshots(c.group(), c.vm()));
+      case EmergencyCause.NotRestored c ->
+          Message.of(Reason.SNAPSHOT_REFUSED, "on %s, %s", c.target(), c.problem())
+              .next("let pgctl restore create the disks and the Failover");
     };
   }
 

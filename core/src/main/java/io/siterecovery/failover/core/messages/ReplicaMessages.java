@@ -124,6 +124,8 @@ public final class ReplicaMessages {
       case OUTDATED -> "the disk on %s is Outdated, so newer data exists elsewhere";
       case INCONSISTENT -> "the disk on %s is Inconsistent and no connected peer has the data";
       case NOT_UP_TO_DATE -> "%s has no UpToDate disk";
+      case HAS_NEWER_DATA_THAN_SNAPSHOT ->
+          "%s has or reaches a complete replica, which is newer than any snapshot";
       case IO_FAILURES_FORCED -> "I/O failures are forced on %s";
       case NO_QUORUM -> "the disk on %s has no quorum";
       case QUORUM_SETTING_UNKNOWN -> "the quorum setting on %s is unknown";

@@ -1,10 +1,12 @@
 package io.siterecovery.failover.core.ownership;
 
+import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The record that decides which site may run a group, which Failover has the lock, and which
@@ -21,6 +23,9 @@ import java.util.Set;
  * @param notRecovered VMs that the last failover did not recover. They stay stopped at the active
  *     site, because their latest data is at the other site and starting them is not known to be
  *     safe
+ * @param fromSnapshots VMs that are to start on restored disks, and may not have them yet. They are
+ *     recorded in the write that transfers them, so that write alone decides between a snapshot and
+ *     the VM's own disks
  */
 public record Ownership(
     Owner owner,
@@ -29,7 +34,8 @@ public record Ownership(
     Optional<Instance> instance,
     List<HistoryEntry> history,
     Optional<DesiredPower> pendingState,
-    Set<String> notRecovered) {
+    Set<String> notRecovered,
+    List<FromSnapshot> fromSnapshots) {
 
   static final int HISTORY_LIMIT = 200;
 
@@ -61,6 +67,7 @@ public record Ownership(
   public Ownership {
     history = List.copyOf(history);
     notRecovered = Set.copyOf(notRecovered);
+    fromSnapshots = List.copyOf(fromSnapshots);
   }
 
   public Ownership(
@@ -69,7 +76,7 @@ public record Ownership(
       Optional<Lock> lock,
       Optional<Instance> instance,
       List<HistoryEntry> history) {
-    this(owner, epoch, lock, instance, history, Optional.empty(), Set.of());
+    this(owner, epoch, lock, instance, history, Optional.empty(), Set.of(), List.of());
   }
 
   /** The initial record of each group: no site owns it. */
@@ -90,7 +97,14 @@ public record Ownership(
    */
   public Ownership notBefore(long observed) {
     return new Ownership(
-        owner, Math.max(epoch, observed), lock, instance, history, pendingState, notRecovered);
+        owner,
+        Math.max(epoch, observed),
+        lock,
+        instance,
+        history,
+        pendingState,
+        notRecovered,
+        fromSnapshots);
   }
 
   /**
@@ -139,7 +153,8 @@ public record Ownership(
         instance,
         with(record),
         Optional.of(DesiredPower.RUNNING),
-        notRecovered);
+        notRecovered,
+        fromSnapshots);
   }
 
   /**
@@ -161,14 +176,36 @@ public record Ownership(
   public Ownership withMoreNotRecovered(Set<String> vms) {
     Set<String> all = new HashSet<>(notRecovered);
     all.addAll(vms);
-    return new Ownership(owner, epoch, lock, instance, history, pendingState, all);
+    return new Ownership(owner, epoch, lock, instance, history, pendingState, all, fromSnapshots);
   }
 
   /** Grant for VMs that an earlier failover did not recover, once they are verified. */
   public Ownership recalled(Set<String> vms) {
     Set<String> still = new HashSet<>(notRecovered);
     still.removeAll(vms);
-    return new Ownership(owner, epoch, lock, instance, history, pendingState, still);
+    return new Ownership(
+        owner,
+        epoch,
+        lock,
+        instance,
+        history,
+        pendingState,
+        still,
+        fromSnapshots.stream().filter(one -> !vms.contains(one.virtualMachine())).toList());
+  }
+
+  /** Part of a Grant: this VM starts on restored disks. */
+  public Ownership starting(FromSnapshot vm) {
+    return withSnapshots(Stream.concat(fromSnapshots.stream(), Stream.of(vm)).toList());
+  }
+
+  /** All VMs have their restored disks. */
+  public Ownership switched() {
+    return withSnapshots(List.of());
+  }
+
+  private Ownership withSnapshots(List<FromSnapshot> vms) {
+    return new Ownership(owner, epoch, lock, instance, history, pendingState, notRecovered, vms);
   }
 
   /** Grant for all VMs: to the target, or to the source in a rollback. */
@@ -194,12 +231,20 @@ public record Ownership(
   /** Release: the operation has ended. */
   public Ownership release() {
     return new Ownership(
-        owner, epoch, Optional.empty(), instance, history, pendingState, notRecovered);
+        owner,
+        epoch,
+        Optional.empty(),
+        instance,
+        history,
+        pendingState,
+        notRecovered,
+        fromSnapshots);
   }
 
   /** Clears the pending desired state, once the ProtectionGroup at the active site has it. */
   public Ownership settled() {
-    return new Ownership(owner, epoch, lock, instance, history, Optional.empty(), notRecovered);
+    return new Ownership(
+        owner, epoch, lock, instance, history, Optional.empty(), notRecovered, fromSnapshots);
   }
 
   public boolean hasPendingState(DesiredPower what) {
@@ -214,7 +259,8 @@ public record Ownership(
         Optional.of(new Instance(instanceId, term() + 1)),
         history,
         pendingState,
-        notRecovered);
+        notRecovered,
+        fromSnapshots);
   }
 
   /**
@@ -223,7 +269,7 @@ public record Ownership(
    */
   public Ownership asIfOwnedBy(ClusterId home) {
     return new Ownership(
-        new Owner.At(home), epoch, lock, instance, history, pendingState, Set.of());
+        new Owner.At(home), epoch, lock, instance, history, pendingState, Set.of(), fromSnapshots);
   }
 
   /** VMs that stay stopped at this cluster although the group may run there. */
@@ -296,6 +342,8 @@ public record Ownership(
       List<HistoryEntry> past,
       Optional<DesiredPower> desired,
       Set<String> without) {
-    return new Ownership(next, epoch + 1, by, instance, past, desired, without);
+    // Restored disks exist at one site only.
+    List<FromSnapshot> kept = next.home().equals(owner.home()) ? fromSnapshots : List.of();
+    return new Ownership(next, epoch + 1, by, instance, past, desired, without, kept);
   }
 }

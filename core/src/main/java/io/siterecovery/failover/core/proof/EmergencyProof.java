@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.replication.LostHosts;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
+import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class EmergencyProof {
    *     running at the source, and that target nodes may be skipped
    * @param waited {@code DRBD_WAIT_TIME} has elapsed: a disk that is still Consistent will not
    *     become UpToDate automatically
+   * @param fromSnapshot the VM that does not start from its replicas; see {@link AbandonedDisks}
    */
   public record Situation(
       Replication replication,
@@ -68,7 +70,31 @@ public final class EmergencyProof {
       Optional<SourceInspection> inspection,
       boolean confirmed,
       boolean waited,
-      Instant now) {
+      Instant now,
+      Optional<FromSnapshot> fromSnapshot) {
+
+    public Situation(
+        Replication replication,
+        ClusterId source,
+        ClusterId target,
+        Optional<Map<String, Long>> from,
+        boolean sourceReachable,
+        Optional<SourceInspection> inspection,
+        boolean confirmed,
+        boolean waited,
+        Instant now) {
+      this(
+          replication,
+          source,
+          target,
+          from,
+          sourceReachable,
+          inspection,
+          confirmed,
+          waited,
+          now,
+          Optional.empty());
+    }
 
     /**
      * With {@code force: true}, a Consistent disk is no obstacle before Close: it may still become
@@ -107,7 +133,38 @@ public final class EmergencyProof {
     /** The same, as if requested with {@code force: true}. */
     public Situation asConfirmed() {
       return new Situation(
-          replication, source, target, from, sourceReachable, inspection, true, waited, now);
+          replication,
+          source,
+          target,
+          from,
+          sourceReachable,
+          inspection,
+          true,
+          waited,
+          now,
+          fromSnapshot);
+    }
+
+    public Situation starting(Optional<FromSnapshot> vm) {
+      return new Situation(
+          replication,
+          source,
+          target,
+          from,
+          sourceReachable,
+          inspection,
+          confirmed,
+          waited,
+          now,
+          vm);
+    }
+
+    boolean hasReportedSinceClose(NodeReport report) {
+      if (from.isEmpty()) {
+        return true;
+      }
+      Long start = from.get().get(report.siteId());
+      return start != null && report.acknowledgedOffset() >= start;
     }
   }
 
@@ -117,6 +174,7 @@ public final class EmergencyProof {
   private final Set<String> hosts;
 
   private final Map<String, TargetReplicas> resources = new TreeMap<>();
+  private final AbandonedDisks abandoned;
   private final ProofGaps gaps = new ProofGaps();
   private final Set<String> overridden = new TreeSet<>();
 
@@ -127,9 +185,11 @@ public final class EmergencyProof {
   private EmergencyProof(Situation situation, Set<String> hosts) {
     this.at = situation;
     this.hosts = hosts;
+    this.abandoned = new AbandonedDisks(situation);
     situation.replication().volumes().stream()
         .flatMap(v -> v.resource().stream())
         .distinct()
+        .filter(r -> !abandoned.includes(r))
         .forEach(r -> resources.put(r, new TargetReplicas(situation, r)));
   }
 
@@ -216,6 +276,7 @@ public final class EmergencyProof {
 
   private Evidence evaluate() {
     requireKnownResources();
+    gaps.addAll(abandoned.gaps());
     resources.forEach(this::addVetoes);
     resources.forEach(this::requireUsableTargetReplicas);
     if (at.sourceReachable()) {
@@ -243,7 +304,8 @@ public final class EmergencyProof {
   }
 
   private Evidence evidence(Rule rule, List<DrbdCommand> commands) {
-    return new Evidence(rule, gaps.toList(), commands, List.copyOf(overridden));
+    Rule weakest = abandoned.isEmpty() ? rule : Rule.F;
+    return new Evidence(weakest, gaps.toList(), commands, List.copyOf(overridden));
   }
 
   /** A disk without a known DRBD resource proves nothing. */
@@ -308,7 +370,7 @@ public final class EmergencyProof {
       failed.forEach(issue -> gaps.add(gap(resource, issue, true)));
     }
     for (NodeReport report : replicas.reporting()) {
-      if (!hasReportedSinceClose(report)) {
+      if (!at.hasReportedSinceClose(report)) {
         gaps.add(gap(resource, report.issue(NodeProblem.NO_REPORT_SINCE_FENCING), true));
       }
     }
@@ -420,14 +482,6 @@ public final class EmergencyProof {
           replicas.stillPromoted().forEach(r -> commands.add(DrbdCommand.demote(r)));
         });
     return commands;
-  }
-
-  private boolean hasReportedSinceClose(NodeReport report) {
-    if (at.from().isEmpty()) {
-      return true;
-    }
-    Long start = at.from().get().get(report.siteId());
-    return start != null && report.acknowledgedOffset() >= start;
   }
 
   /**

@@ -50,4 +50,16 @@ public sealed interface EmergencyCause extends Cause {
   /** Refused before the VMs are stopped, because they could not start at the target. */
   record PromotionNotConfirmed(GroupId group, ClusterId target, String sourceStatus)
       implements EmergencyCause {}
+
+  /** The VM's own disks may be usable, or in use. */
+  record DisksNotLost(GroupId group, String sourceStatus, List<ReplicaIssue> issues)
+      implements EmergencyCause {}
+
+  /** An ordinary failover can recover the VM, or others of its group. */
+  record RecoverableWithoutSnapshot(GroupId group, ClusterId target) implements EmergencyCause {}
+
+  /** The VM is no member, or its disks can be switched where it is. */
+  record NotStranded(GroupId group, String vm) implements EmergencyCause {}
+
+  record NotRestored(ClusterId target, String problem) implements EmergencyCause {}
 }

@@ -31,6 +31,7 @@ public enum Reason {
   NAME_TOO_LONG("NameTooLong"),
   NAME_USED("NameUsed"),
   NEVER_SAFE("NeverSafe"),
+  SNAPSHOT_REFUSED("SnapshotRefused"),
   NO_FIT_NODE("NoFitNode"),
   INSUFFICIENT_CAPACITY("InsufficientCapacity"),
   NOT_ACTIVE_SITE("NotActiveSite"),

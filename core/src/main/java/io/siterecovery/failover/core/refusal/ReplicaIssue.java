@@ -34,6 +34,7 @@ public sealed interface ReplicaIssue {
     OUTDATED,
     INCONSISTENT,
     NOT_UP_TO_DATE,
+    HAS_NEWER_DATA_THAN_SNAPSHOT,
     IO_FAILURES_FORCED,
     NO_QUORUM,
     QUORUM_SETTING_UNKNOWN,

@@ -33,14 +33,7 @@ public record Divergence(NodeReport loser, Peer toWinner, Peer toLoser) {
   }
 
   boolean isShown() {
-    List<Generation> own = generations(toWinner);
-    List<Generation> winners = generations(toLoser);
-    for (int volume = 0; volume < own.size() && isDecidable(); volume++) {
-      if (own.get(volume).divergedFrom(winners.get(volume))) {
-        return true;
-      }
-    }
-    return false;
+    return isDecidable() && Generation.haveDiverged(generations(toWinner), generations(toLoser));
   }
 
   /**
@@ -85,14 +78,9 @@ public record Divergence(NodeReport loser, Peer toWinner, Peer toLoser) {
     return !loser.state().role().is(Role.SECONDARY);
   }
 
-  /**
-   * An agent discards only a resource with one volume, whose UUIDs it can compare with the approved
-   * ones.
-   */
   DrbdCommand discard(boolean byAgent) {
-    return byAgent && toWinner.volumes().size() == 1
-        ? DrbdCommand.discard(
-            loser, toWinner, generations(toWinner).getFirst(), generations(toLoser).getFirst())
+    return byAgent
+        ? DrbdCommand.discard(loser, toWinner, generations(toWinner), generations(toLoser))
         : DrbdCommand.discardManually(loser);
   }
 

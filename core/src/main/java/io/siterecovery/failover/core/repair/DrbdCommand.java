@@ -145,12 +145,13 @@ public record DrbdCommand(
   }
 
   /** Replaces this node's changes with the peer's data, if both still have these generations. */
-  static DrbdCommand discard(NodeReport replica, Peer peer, Generation own, Generation peers) {
+  static DrbdCommand discard(
+      NodeReport replica, Peer peer, List<Generation> own, List<Generation> peers) {
     return toward(
         replica,
         peer,
         DrbdAction.DISCARD_DIVERGED_DATA,
-        new Expected(List.of(), false, own, peers),
+        Expected.diverged(own, peers),
         Commands.drbdDiscard(resource(replica)));
   }
 

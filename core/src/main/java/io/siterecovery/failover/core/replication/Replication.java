@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -239,17 +240,7 @@ public record Replication(
   }
 
   public Replication without(Set<String> vms) {
-    return vms.isEmpty()
-        ? this
-        : new Replication(
-            volumes.stream().filter(v -> !vms.contains(v.vm())).toList(),
-            reports,
-            removed,
-            unreportedPeers,
-            outOfService,
-            ready,
-            omitted.stream().filter(v -> !vms.contains(v.vm())).toList(),
-            signsOfLife);
+    return vms.isEmpty() ? this : filter(v -> !vms.contains(v.vm()));
   }
 
   /** The nodes of both sites that have these disks, or that DRBD lists as peers. */
@@ -314,14 +305,18 @@ public record Replication(
 
   /** The same with the volumes of these VMs only. */
   public Replication of(Set<String> vms) {
+    return filter(v -> vms.contains(v.vm()));
+  }
+
+  public Replication filter(Predicate<GroupVolume> kept) {
     return new Replication(
-        volumes.stream().filter(v -> vms.contains(v.vm())).toList(),
+        volumes.stream().filter(kept).toList(),
         reports,
         removed,
         unreportedPeers,
         outOfService,
         ready,
-        omitted.stream().filter(v -> vms.contains(v.vm())).toList(),
+        omitted.stream().filter(kept).toList(),
         signsOfLife);
   }
 

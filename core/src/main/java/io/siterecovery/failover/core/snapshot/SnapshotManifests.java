@@ -1,8 +1,10 @@
 package io.siterecovery.failover.core.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.ConsistencyGroups;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.group.model.Member;
@@ -22,7 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Writes and reads the VirtualMachineSnapshots of a schedule. They are its only stored state. */
+/**
+ * Writes and reads the VirtualMachineSnapshots of a schedule, and the VolumeGroupSnapshots for VMs
+ * with a {@link ConsistencyGroup}. They are its only stored state.
+ */
 public final class SnapshotManifests {
 
   /**
@@ -39,6 +44,8 @@ public final class SnapshotManifests {
   /** KubeVirt lists a disk that it could not save in the same way as a cloud-init volume. */
   private static final String DISKS = ApiGroups.PREFIX + "disks";
 
+  private static final String VM = ApiGroups.PREFIX + "virtual-machine";
+
   private static final int MAX_LABEL = 63;
   private static final int MAX_PROBLEM = 300;
 
@@ -48,17 +55,39 @@ public final class SnapshotManifests {
   }
 
   /** The same VM and time give the same name, so that two instances create only one snapshot. */
-  public static ObjectNode of(GroupId group, Member vm, Instant due) {
+  private static ObjectNode object(ResourceKind kind, GroupId group, Member vm, Instant due) {
     ObjectNode snapshot = JsonNodeFactory.instance.objectNode();
-    snapshot.put("apiVersion", ResourceKind.VM_SNAPSHOT.apiVersion());
-    snapshot.put("kind", ResourceKind.VM_SNAPSHOT.kind());
+    snapshot.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
     ObjectNode metadata = snapshot.putObject("metadata");
     metadata.put("name", name(vm.name(), due)).put("namespace", group.namespace());
     metadata.putObject("labels").put(GROUP, label(group));
-    metadata
-        .putObject("annotations")
-        .put(ApiGroups.SCHEDULED_FOR, due.toString())
-        .put(DISKS, String.valueOf(disks(vm)));
+    metadata.putObject("annotations").put(ApiGroups.SCHEDULED_FOR, due.toString());
+    return snapshot;
+  }
+
+  /**
+   * @param kind VolumeGroupSnapshot, in the version that the site serves
+   */
+  public static ObjectNode ofConsistencyGroup(
+      ResourceKind kind, String snapshotClass, GroupId group, Member vm, Instant due) {
+    ObjectNode snapshot = object(kind, group, vm, due);
+    snapshot.withObject("/metadata/annotations").put(VM, vm.name());
+    ArrayNode values =
+        snapshot
+            .putObject("spec")
+            .put("volumeGroupSnapshotClassName", snapshotClass)
+            .withArray("/source/selector/matchExpressions")
+            .addObject()
+            .put("key", ConsistencyGroups.LABEL)
+            .put("operator", "In")
+            .putArray("values");
+    ConsistencyGroup.labels(vm).forEach(values::add);
+    return snapshot;
+  }
+
+  public static ObjectNode of(GroupId group, Member vm, Instant due) {
+    ObjectNode snapshot = object(ResourceKind.VM_SNAPSHOT, group, vm, due);
+    snapshot.withObject("/metadata/annotations").put(DISKS, String.valueOf(disks(vm).size()));
     snapshot
         .putObject("spec")
         .put("failureDeadline", DEADLINE.toSeconds() + "s")
@@ -69,8 +98,8 @@ public final class SnapshotManifests {
     return snapshot;
   }
 
-  /** The number of PVCs that the guest writes to. */
-  static long disks(Member vm) {
+  /** The PVCs that the guest writes to. */
+  static List<String> disks(Member vm) {
     List<String> discs =
         vm.vm()
             .map(VirtualMachineFact::definition)
@@ -79,25 +108,33 @@ public final class SnapshotManifests {
     return vm.vm().stream()
         .flatMap(spec -> spec.claims().stream())
         .filter(claim -> !discs.contains(claim) && !vm.localDiscs().contains(claim))
-        .count();
+        .toList();
   }
 
   /**
    * Empty for a snapshot that is being deleted, and for one that a user made, even from a copy of
    * our manifest under another name.
    */
-  public static Optional<Snapshot> read(ClusterId site, JsonNode object, Instant now) {
+  public static Optional<Snapshot> read(
+      ClusterId site, ResourceKind kind, JsonNode object, Instant now) {
     JsonNode metadata = object.path("metadata");
     String name = metadata.path("name").asText();
-    String vm = object.at("/spec/source/name").asText();
+    boolean isOfKubeVirt = kind.equals(ResourceKind.VM_SNAPSHOT);
+    String vm =
+        (isOfKubeVirt ? object.at("/spec/source/name") : metadata.path("annotations").path(VM))
+            .asText();
     Instant requested = time(metadata.path("creationTimestamp")).orElse(now);
-    Result result = result(object, now.isAfter(requested.plus(MAX_DURATION)));
+    Result result =
+        isOfKubeVirt
+            ? result(object, now.isAfter(requested.plus(MAX_DURATION)))
+            : groupResult(object.path("status"), now.isAfter(requested.plus(DEADLINE)));
     return time(metadata.path("annotations").path(ApiGroups.SCHEDULED_FOR))
         .filter(due -> name.equals(name(vm, due)) && !metadata.has("deletionTimestamp"))
         .map(
             due ->
                 new Snapshot(
                     site,
+                    kind,
                     name,
                     metadata.path("uid").asText(),
                     vm,
@@ -122,9 +159,18 @@ public final class SnapshotManifests {
               "KubeVirt saved %d of %s. Create a VolumeSnapshotClass for LINSTOR at that site"
                   .formatted(saved, UserText.count(disks, "disk")));
     }
-    if (!phase.equals("Failed") && !isLate) {
-      return new Result(State.TAKING, "");
+    return phase.equals("Failed") || isLate ? failure(status) : new Result(State.TAKING, "");
+  }
+
+  /** The snapshot controller never gives up, so a failed one can still become ready. */
+  private static Result groupResult(JsonNode status, boolean isLate) {
+    if (status.path("readyToUse").asBoolean()) {
+      return new Result(State.READY, "");
     }
+    return isLate ? failure(status) : new Result(State.TAKING, "");
+  }
+
+  private static Result failure(JsonNode status) {
     String error = status.at("/error/message").asText();
     return new Result(
         State.FAILED,

@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.snapshot;
 
-import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.ObservedGroup;
@@ -12,7 +11,6 @@ import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
 import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
@@ -44,6 +42,7 @@ public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int l
    */
   public List<Snapshot> abandoned() {
     return observed.snapshots().inProgress().stream()
+        .filter(Snapshot::locksVm)
         .filter(one -> isLocked() || !observed.activeSite().equals(Optional.of(one.site())))
         .filter(one -> isKnown(one.site()))
         .toList();
@@ -177,30 +176,20 @@ public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int l
 
   private List<Member> members() {
     return withDisks(observed).stream()
-        .filter(vm -> !isOfDrbdOperator(vm) && !hasConsistencyGroup(observed, vm))
+        .filter(vm -> !isOfDrbdOperator(vm) && unselectable(observed, vm).isEmpty())
         .toList();
   }
 
-  /**
-   * For one volume of a resource that has several, linstor-csi pauses the writes and takes a
-   * snapshot, and then fails without deleting it.
-   */
-  static boolean hasConsistencyGroup(GroupObservation observed, Member vm) {
-    return vm.disks().stream()
-        .flatMap(disk -> disk.pv().map(PersistentVolumeFact::volumeHandle).stream())
-        .map(VolumeHandle::of)
-        .anyMatch(
-            handle ->
-                handle.number() > 0
-                    || observed.replication().reportsOf(handle.resource()).stream()
-                        .anyMatch(report -> report.state().volumes().size() > 1));
+  /** The PVCs that keep a VM with a consistency group from getting snapshots. */
+  static List<String> unselectable(GroupObservation observed, Member vm) {
+    return ConsistencyGroup.isUsedBy(observed, vm) ? ConsistencyGroup.unlabeled(vm) : List.of();
   }
 
   /** The VMs at the active site that have something to save. */
   static List<Member> withDisks(GroupObservation observed) {
     return observed.activeSite().flatMap(observed::site).stream()
         .flatMap(site -> site.members().stream())
-        .filter(vm -> vm.takenBy().isEmpty() && SnapshotManifests.disks(vm) > 0)
+        .filter(vm -> vm.takenBy().isEmpty() && !SnapshotManifests.disks(vm).isEmpty())
         .toList();
   }
 

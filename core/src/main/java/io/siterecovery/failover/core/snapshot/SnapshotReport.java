@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.snapshot;
 
+import io.siterecovery.common.ConsistencyGroups;
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
@@ -78,13 +79,13 @@ public final class SnapshotReport {
           "Unsupported",
           "KubeVirt cannot take snapshots of the DRBD Operator's disks, so none are taken. Remove spec.snapshots, and back the VMs up from inside their guests");
     }
-    List<Member> grouped =
-        vms.stream().filter(vm -> SnapshotPolicy.hasConsistencyGroup(observed, vm)).toList();
-    if (!grouped.isEmpty()) {
+    List<String> unlabeled =
+        vms.stream().flatMap(vm -> SnapshotPolicy.unselectable(observed, vm).stream()).toList();
+    if (!unlabeled.isEmpty()) {
       return problem(
           "Unsupported",
-          "KubeVirt cannot take snapshots of disks in a consistency group, so none are taken of %s. Back these VMs up from inside their guests, and move them to a group without spec.snapshots"
-              .formatted(UserText.names(grouped, Member::name)));
+          "a VM with a consistency group gets snapshots only if all its PVCs have the label %s. At the active site, give these PVCs the value that their VM's others have: %s"
+              .formatted(ConsistencyGroups.LABEL, UserText.names(unlabeled, pvc -> pvc)));
     }
     Optional<String> obstacle = observed.snapshots().obstacle();
     if (observed.activeSite().isEmpty()
@@ -151,9 +152,13 @@ public final class SnapshotReport {
     boolean isEmpty = last.state() == State.EMPTY;
     return problem(
         isEmpty ? "Empty" : "Failed",
-        "VirtualMachineSnapshot %s on %s %s: %s"
+        "%s %s on %s %s: %s"
             .formatted(
-                last.name(), last.site(), isEmpty ? "lacks disks" : "failed", last.problem()));
+                last.kind().kind(),
+                last.name(),
+                last.site(),
+                isEmpty ? "lacks disks" : "failed",
+                last.problem()));
   }
 
   private Stream<Snapshot> of(String vm) {

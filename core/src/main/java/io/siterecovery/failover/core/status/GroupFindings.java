@@ -253,6 +253,12 @@ public final class GroupFindings {
             "cannot be recovered",
             vm -> ReportedGroup.isNotRecovered(vm) && !group.canStart(vm))
         .map(finding -> FindingBuilder.builder(finding).severity(Finding.CRITICAL).build())
+        .map(
+            finding ->
+                context.unreachable().isEmpty()
+                    ? finding
+                    : SnapshotAdvice.addTo(
+                        finding, group.id(), group.vms().filter(ReportedGroup::isNotRecovered)))
         .ifPresent(found::add);
     // If the group is failed over, the failback starts these VMs too.
     boolean canStart = group.isReady() && active.equals(context.sites().getFirst());
@@ -372,7 +378,8 @@ public final class GroupFindings {
               group.subject(),
               group.id() + ": not all of its VMs can be recovered at the other site",
               !context.unreachable().isEmpty());
-      found.add(
+      boolean isStranded = !context.unreachable().isEmpty();
+      Finding detailed =
           finding.withDetails(
               Stream.concat(
                       firstLine(
@@ -381,12 +388,14 @@ public final class GroupFindings {
                               .map(Condition::message)
                               .orElse(""))
                           .stream(),
-                      group
-                          .vms()
-                          .flatMap(ReportedGroup::unusableDisks)
-                          .filter(_ -> !context.unreachable().isEmpty())
-                          .limit(UserText.MAX_NAMED))
-                  .toList()));
+                      isStranded
+                          ? group
+                              .vms()
+                              .flatMap(ReportedGroup::unusableDisks)
+                              .limit(UserText.MAX_NAMED)
+                          : SnapshotAdvice.duringResync(group))
+                  .toList());
+      found.add(isStranded ? SnapshotAdvice.addTo(detailed, group.id(), group.vms()) : detailed);
     }
   }
 

@@ -138,7 +138,7 @@ public final class SnapshotPreflight {
   }
 
   private static boolean mayBelongTo(VolumeOrigin owner, String namespace, Wanted disk) {
-    return owner.equals(new VolumeOrigin(namespace, disk.claim()))
+    return owner.isFor(namespace, disk.claim())
         || (disk.bound() && owner.allowsBindingIn(namespace));
   }
 

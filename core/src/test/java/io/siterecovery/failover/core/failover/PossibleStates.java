@@ -83,7 +83,8 @@ final class PossibleStates {
         USUAL.limits(),
         choose.rarelyOneOf(List.of(new NotRecovered("b", "it did not stop"))),
         /* recalled= */ recall ? Set.of("vm") : Set.of(),
-        /* wasHeld= */ choose.either());
+        /* wasHeld= */ choose.either(),
+        Optional.empty());
   }
 
   /** Rarely beyond the end of the topics, as after they were recreated. */

@@ -244,6 +244,7 @@ public abstract class GroupScene {
     @Nullable String stateOf;
     String volumePhase = "Bound";
     String volumeHandle = "pvc-1";
+    @Nullable String consistencyGroup;
     String provisioner = "linstor.csi.linbit.com";
     String placementCount = "";
     @Nullable String printableStatus;
@@ -428,7 +429,8 @@ public abstract class GroupScene {
                   claimPhase,
                   null,
                   stateOf,
-                  sharedFiles)),
+                  sharedFiles,
+                  consistencyGroup)),
           Optional.of(
               new PersistentVolumeFact(
                   meta("pv", Map.of()),

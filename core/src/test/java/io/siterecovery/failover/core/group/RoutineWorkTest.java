@@ -18,6 +18,7 @@ import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.model.Finding;
+import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,7 @@ class RoutineWorkTest extends GroupScene {
             snapshots.with(
                 new SnapshotObservation.Snapshot(
                     SOURCE,
+                    ResourceKind.VM_SNAPSHOT,
                     "nightly",
                     "uid",
                     "vm",

@@ -29,6 +29,7 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupSpec.SnapshotSchedule;
 import io.siterecovery.model.ResourceJson;
+import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -200,18 +201,23 @@ class ScheduledSnapshotsTest extends GroupScene {
     object.withObject("/metadata").put("creationTimestamp", NOW.toString());
     object.set("status", ResourceJson.mapper().readTree(status.replace('\'', '"')));
     Instant now = NOW.plusSeconds(60L * minutes);
-    assertThat(SnapshotManifests.read(SOURCE, object, now)).map(Snapshot::state).contains(state);
+    assertThat(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, now))
+        .map(Snapshot::state)
+        .contains(state);
 
     object.withObject("/metadata").put("name", "my-own-copy");
-    assertThat(SnapshotManifests.read(SOURCE, object, now)).isEmpty();
+    assertThat(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, now)).isEmpty();
   }
 
   @Test
-  void a_disk_of_a_consistency_group_gets_no_snapshot() {
+  void a_consistency_group_gets_snapshots_only_if_its_label_selects_all_disks() {
     source.volumeHandle = "pvc-1/1";
     assertThat(condition().reason()).isEqualTo("Unsupported");
-    assertThat(condition().message()).contains("consistency group");
+    assertThat(condition().message()).contains("consistency group", "vm-disk");
     assertThat(policy().due()).isEmpty();
+
+    source.consistencyGroup = "db";
+    assertThat(policy().due()).isNotEmpty();
   }
 
   @ParameterizedTest
@@ -234,7 +240,9 @@ class ScheduledSnapshotsTest extends GroupScene {
         "{'phase':'Succeeded','readyToUse':true,'snapshotVolumes':{'includedVolumes':['a','b']},%s}"
             .formatted(indications);
     object.set("status", ResourceJson.mapper().readTree(status.replace('\'', '"')));
-    snapshots = snapshots.with(SnapshotManifests.read(SOURCE, object, NOW).orElseThrow());
+    snapshots =
+        snapshots.with(
+            SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW).orElseThrow());
 
     assertThat(condition().reason()).isEqualTo(reason);
     assertThat(condition().status()).isEqualTo("True");
@@ -265,7 +273,16 @@ class ScheduledSnapshotsTest extends GroupScene {
   private Snapshot has(ClusterId site, int daysAgo, State state) {
     Instant due = lastDue.minus(Duration.ofDays(daysAgo));
     Snapshot one =
-        new Snapshot(site, "vm-" + daysAgo, "uid", "vm", due, state, due.plusSeconds(5), "");
+        new Snapshot(
+            site,
+            ResourceKind.VM_SNAPSHOT,
+            "vm-" + daysAgo,
+            "uid",
+            "vm",
+            due,
+            state,
+            due.plusSeconds(5),
+            "");
     snapshots = snapshots.with(one);
     return one;
   }

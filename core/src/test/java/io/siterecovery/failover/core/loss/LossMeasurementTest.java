@@ -208,7 +208,8 @@ class LossMeasurementTest {
             new LastContact("cluster1", NOW.minusSeconds(60), counted == 0),
             DataLoss.PENDING,
             null,
-            mismatches);
+            mismatches,
+            null);
     Replication replication =
         Fixtures.replication(
             replicas.stream().map(SampleReplica::report).toArray(NodeReport[]::new));

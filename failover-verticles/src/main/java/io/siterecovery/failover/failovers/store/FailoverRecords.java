@@ -226,7 +226,8 @@ public final class FailoverRecords {
         limits,
         leftBehind(operation),
         Set.copyOf(Objects.requireNonNullElse(operation.recalled(), List.<String>of())),
-        FailoverConditions.wasHeld(status));
+        FailoverConditions.wasHeld(status),
+        request.fromSnapshot());
   }
 
   private static List<NotRecovered> leftBehind(Operation operation) {

@@ -276,8 +276,11 @@ final class FailoverStatuses {
             loss.mismatches().isEmpty()
                 ? null
                 : loss.mismatches().stream().map(DiskTimes::reported).toList())
+        .snapshotTime(loss.snapshot().orElse(null))
         .measurement(
-            real && loss.outcome() == LossEstimate.Outcome.UNKNOWN ? DataLoss.PENDING : null)
+            real && loss.outcome() == LossEstimate.Outcome.UNKNOWN && loss.snapshot().isEmpty()
+                ? DataLoss.PENDING
+                : null)
         .build();
   }
 

@@ -261,6 +261,7 @@ final class GroupMutants {
       case GroupEffect.RecordLabels c -> "labels" + c.cluster() + c.resourceVersion();
       case GroupEffect.SealCopy c -> "seal" + c.cluster() + c.uid();
       case GroupEffect.DeleteCopy c -> "delete" + c.cluster() + c.uid();
+      case GroupEffect.SwitchDisks s -> "disks" + s.cluster() + s.name() + s.restored();
       case GroupEffect.WriteStatus s -> s.toString();
       case GroupEffect.UnpinRevisions u -> u.toString();
     };

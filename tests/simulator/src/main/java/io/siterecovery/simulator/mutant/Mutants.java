@@ -34,6 +34,9 @@ public final class Mutants {
   /** Bugs detected by a link failure that DRBD notices late. */
   public static final List<Mutant> OF_LOSSES = LossMutants.all();
 
+  /** Bugs detected by a site loss during a resync. */
+  public static final List<Mutant> OF_SNAPSHOTS = SnapshotMutants.all();
+
   /** Bugs detected by user edits and clones. */
   public static final List<Mutant> OF_USER_CHANGES = KeepMutants.all();
 
@@ -56,6 +59,7 @@ public final class Mutants {
               OF_RESCUES,
               OF_START_GUARD,
               OF_LOSSES,
+              OF_SNAPSHOTS,
               OF_GUARDS,
               OF_USER_CHANGES,
               OF_NETWORKS,

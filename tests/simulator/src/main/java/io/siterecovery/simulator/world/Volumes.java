@@ -74,11 +74,25 @@ final class Volumes {
     }
   }
 
-  /** The PVC of a test failover, which names its volume. */
+  /** The PVC of a test failover or a restore, which names its volume. */
   private Optional<Stored> copied(Machine machine, String claim) {
+    String used = pvcInSpec(machine, claim);
     return server
-        .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim)
-        .filter(pvc -> !pvc.text("metadata", "labels", ApiGroups.TEST_LABEL).isEmpty());
+        .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), used)
+        .filter(
+            pvc ->
+                !used.equals(claim)
+                    || !pvc.text("metadata", "labels", ApiGroups.TEST_LABEL).isEmpty());
+  }
+
+  /** A VM's volumes have the names of its first PVCs. */
+  private String pvcInSpec(Machine machine, String claim) {
+    return server.get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name()).stream()
+        .flatMap(vm -> vm.at("spec", "template", "spec", "volumes").valueStream())
+        .filter(volume -> volume.path("name").asText().equals(claim))
+        .map(volume -> volume.at("/persistentVolumeClaim/claimName").asText(claim))
+        .findFirst()
+        .orElse(claim);
   }
 
   private void bound(ObjectKey claim, String volume) {

@@ -1,5 +1,7 @@
 package io.siterecovery.simulator.world;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.Restores;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
@@ -179,6 +181,20 @@ public final class World {
             .forEach(left -> change.server().delete(Author.SYSTEM, left.key(), null));
       }
     }
+  }
+
+  /** Does what {@code pgctl restore} does for one disk, before it asks for a Failover. */
+  public void restoreDisk(Machine machine, String claim, String restored, String node) {
+    String volume = Restores.RESOURCE_PREFIX + machine.resource(claim);
+    copyDisk(volume, node);
+    changed(resource(volume).on(node));
+    ObjectNode pv = Objects.volume(machine, restored, volume);
+    pv.withObject("/metadata/annotations").put(Restores.RESTORED_FROM, claim);
+    Author admin = Author.ofUser("user");
+    ApiServer site = at(layout.siteOf(node));
+    site.create(admin, ResourceKind.PERSISTENT_VOLUME, pv);
+    site.create(
+        admin, ResourceKind.PERSISTENT_VOLUME_CLAIM, Objects.claim(machine, restored, volume));
   }
 
   /** Creates a separate disk on one node from a snapshot. */

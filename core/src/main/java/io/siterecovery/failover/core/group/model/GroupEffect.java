@@ -24,6 +24,7 @@ public sealed interface GroupEffect {
     return switch (this) {
       case CreateOwnership _, WriteOwnership _ -> Optional.empty();
       case PatchVm e -> Optional.of(e.cluster());
+      case SwitchDisks e -> Optional.of(e.cluster());
       case UnpinRevisions e -> Optional.of(e.cluster());
       case Fence e -> Optional.of(e.cluster());
       case Unfence e -> Optional.of(e.cluster());
@@ -127,6 +128,15 @@ public sealed interface GroupEffect {
    */
   record UnpinRevisions(
       ClusterId cluster, String name, VirtualMachineFact observed, List<String> fields)
+      implements GroupEffect {}
+
+  /**
+   * Gives a fenced VM its restored disks.
+   *
+   * @param restored the new PVC for each old one
+   */
+  record SwitchDisks(
+      ClusterId cluster, String name, VirtualMachineFact observed, Map<String, String> restored)
       implements GroupEffect {}
 
   /** Adds VMs to the fence of a cluster, so that they cannot be started there. */

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The VirtualMachineSnapshots that a group's schedule has created.
+ * The VirtualMachineSnapshots and VolumeGroupSnapshots that a group's schedule has created.
  *
  * @param sites a site is absent until it has been listed. An unreachable one keeps its last list
  * @param obstacle why the last snapshot that was due could not be requested
@@ -37,13 +37,19 @@ public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional
    */
   public record Snapshot(
       ClusterId site,
+      ResourceKind kind,
       String name,
       String uid,
       String vm,
       Instant due,
       State state,
       Instant at,
-      String problem) {}
+      String problem) {
+
+    public boolean locksVm() {
+      return kind.equals(ResourceKind.VM_SNAPSHOT);
+    }
+  }
 
   public SnapshotObservation {
     sites = Map.copyOf(sites);
@@ -70,7 +76,7 @@ public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional
    * @param lock as in {@link io.siterecovery.events.cluster.VirtualMachineFact#lockedBy}
    */
   public boolean holds(String lock) {
-    return all().anyMatch(one -> lock.equals(ResourceKind.VM_SNAPSHOT.kind() + " " + one.name()));
+    return all().anyMatch(one -> lock.equals(one.kind().kind() + " " + one.name()));
   }
 
   public SnapshotObservation with(ClusterId site, List<Snapshot> listed) {

@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.group.model.GroupEffect.Fence;
 import io.siterecovery.failover.core.group.model.GroupEffect.Means;
 import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupEffect.SwitchDisks;
 import io.siterecovery.failover.core.group.model.GroupEffect.Unfence;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
@@ -64,7 +65,7 @@ final class SiteActions {
     FencingToken claim = ownership.fencingToken(observed.deployment(), observed.group());
     List<GroupEffect> power =
         switch (desired) {
-          case RUN -> run(withoutUnverified(site, ownership), claim);
+          case RUN -> run(withoutUnverified(site, ownership), ownership, claim);
           case STOP ->
               stop(
                   withoutUnverified(site, ownership),
@@ -89,6 +90,18 @@ final class SiteActions {
     Set<String> unverified =
         ownership.lock().isEmpty() ? misplaced.unverifiedAt(site.cluster()) : Set.of();
     return unverified.isEmpty() ? site : site.with(m -> !unverified.contains(m.name()));
+  }
+
+  /** A VM that is to start from a snapshot stays fenced until it has the restored disks. */
+  private List<GroupEffect> run(Site site, Ownership ownership, FencingToken claim) {
+    List<SwitchDisks> switches = SnapshotDisks.toSwitch(site, ownership);
+    if (switches.isEmpty()) {
+      return run(site, claim);
+    }
+    Set<String> waiting = switches.stream().map(SwitchDisks::name).collect(toSet());
+    List<GroupEffect> effects = new ArrayList<>(switches);
+    effects.addAll(run(site.with(m -> !waiting.contains(m.name())), claim));
+    return effects;
   }
 
   /** Unfences the VMs first, and starts them only once the updated fence has been observed. */
