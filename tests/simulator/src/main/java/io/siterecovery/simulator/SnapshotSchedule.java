@@ -290,7 +290,7 @@ final class SnapshotSchedule {
       until(events.micros() + SECOND);
     }
     if (!condition.getAsBoolean()) {
-      found("EverythingRecovers", "not all VMs run at " + World.WEST);
+      found("SnapshotsRecoverAll", "not all VMs run at " + World.WEST);
     }
   }
 

@@ -93,7 +93,7 @@ public final class SnapshotRules {
             .toList();
     if (failovers.stream().noneMatch(f -> statesLoss(f, snapshot))) {
       found.accept(
-          "LossIsNotUnderstated",
+          "SnapshotLossIsStated",
           "no Failover says that " + vm + " has lost the writes since " + snapshot);
     } else if (failovers.stream().allMatch(f -> needless.contains(f.key().name()))) {
       found.accept("SnapshotIsLastResort", vm + " had up-to-date replicas");
