@@ -120,7 +120,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
         name, members.stream().map(Provisioner::name).toList().indexOf(name(claim)));
   }
 
-  private static Optional<String> group(PersistentVolumeClaim claim) {
+  static Optional<String> group(PersistentVolumeClaim claim) {
     return Optional.ofNullable(
             claim.getMetadata().getLabels().get(Disk.LINSTOR + "/consistency-group"))
         .map(label -> claim.getMetadata().getNamespace() + "/" + label);

@@ -191,7 +191,9 @@ final class VmPlayer implements WorkQueue.Work {
       Optional<PersistentVolume> volume = binder.volumeFor(claim.get());
       boolean isOfCdi = DataVolumes.isOfCdi(claim.get());
       // Otherwise only further disks are provisioned, because a guest cannot boot from a blank one.
-      if (volume.isEmpty() && (isOfCdi || !disks.isEmpty())) {
+      // A PVC of a consistency group stands for one that CDI fills without a populator.
+      if (volume.isEmpty()
+          && (isOfCdi || !disks.isEmpty() || Provisioner.group(claim.get()).isPresent())) {
         volume = provision(claim.get(), vmi, disks);
       }
       if (volume.isEmpty() && isOfCdi) {
