@@ -129,7 +129,7 @@ final class SnapshotSchedule {
 
   private Outcome disturb(Event event, int at, Mode how, Successor who) {
     Interruption interruption = new Interruption(events, event == Event.RETURN ? 0 : at, how, who);
-    WriteInterceptor writes =
+    WriteInterceptor atWrite =
         (process, cluster, write) -> {
           WriteInterceptor.Action action = interruption.beforeWrite(process, cluster, write);
           if (event == Event.RETURN && at > 0 && interruption.writes().size() == at) {
@@ -137,13 +137,15 @@ final class SnapshotSchedule {
           }
           return action;
         };
-    ControlPlane control = control(writes, Bugs.NONE, () -> 0, () -> 0);
+    ControlPlane control = control(atWrite, Bugs.NONE, () -> 0, () -> 0);
     control.start();
     firstRestore = () -> interruption.begin(control);
     until(LINK_FAILS);
     beginResync(machines());
     lose(true);
-    return finish(at, interruption::writes);
+    await(this::allRun);
+    List<String> writes = List.copyOf(interruption.writes());
+    return finish(at, () -> writes);
   }
 
   /** The last disk of each of these VMs misses some writes, and has begun to catch up. */

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Starts VMs from snapshots after a site was lost during a resync. */
+@Tag("restore")
 class SnapshotRulesTest {
 
   private static final Map<String, Integer> ALL_FROM_SNAPSHOTS = Map.of("FromSnapshot", 2);

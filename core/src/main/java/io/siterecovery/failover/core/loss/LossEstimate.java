@@ -126,8 +126,9 @@ public record LossEstimate(
         Optional.empty(),
         others.inSyncAt.map(at -> at.isBefore(vm.time()) ? at : vm.time()),
         Stream.concat(
-                vm.disks().stream()
-                    .map(disk -> "%s (): replaced by %s".formatted(disk.pvc(), disk.restored())),
+                all.volumes().stream()
+                    .filter(disk -> vm.replaces(disk.vm(), disk.pvc()))
+                    .map(disk -> label(disk) + "replaced by a snapshot"),
                 others.volumes.stream())
             .toList(),
         0,
