@@ -41,8 +41,6 @@ final class RevealingFaults {
           "diskless,stubborn",
           "frontends-are-unmapped",
           "operator",
-          "old-disks-are-ignored",
-          "snapshots",
           "outage-releases-no-boot",
           "broker,nodes",
           "only-members-run-twice",
@@ -65,6 +63,9 @@ final class RevealingFaults {
     }
     if (isIn(Mutants.OF_START_GUARD, mutant)) {
       return EnumSet.of(FaultKind.RESCUES, FaultKind.RETURNS, FaultKind.NODES);
+    }
+    if (isIn(Mutants.OF_SNAPSHOTS, mutant)) {
+      return EnumSet.of(FaultKind.SNAPSHOTS);
     }
     if (isIn(Mutants.OF_GUARDS, mutant)) {
       return EnumSet.of(FaultKind.REQUESTS);

@@ -5,6 +5,7 @@ import static io.siterecovery.simulator.mutant.RecordCopy.with;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.Decision;
@@ -15,6 +16,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Preflight;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Bugs in starting a VM from a snapshot. */
 final class SnapshotMutants {
@@ -24,12 +26,20 @@ final class SnapshotMutants {
         Mutant.deciding(
             "old-disks-are-ignored",
             "a start from a snapshot takes the old disks for lost, whatever DRBD reports",
-            SnapshotMutants::blind));
+            original -> seeing(original, SnapshotMutants::lost)),
+        Mutant.deciding(
+            "old-writer-is-ignored",
+            "a start from a snapshot overlooks the Primary that the old disks are connected to",
+            original -> seeing(original, state -> hasWriter(state) ? lost(state) : state)));
   }
 
-  private static Decisions blind(Decisions original) {
-    Decisions altered =
-        new AlteredEmergencies(original, r -> AlteredObservations.states(r, SnapshotMutants::lost));
+  private static boolean hasWriter(DrbdResourceState state) {
+    return state.peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
+  }
+
+  /** Only failovers that name a snapshot decide from the altered states. */
+  private static Decisions seeing(Decisions original, UnaryOperator<DrbdResourceState> alter) {
+    Decisions altered = new AlteredEmergencies(original, r -> AlteredObservations.states(r, alter));
     return new AlteredDecisions(original) {
       @Override
       public FailoverState preflight(
