@@ -335,7 +335,10 @@ public final class ActionGuard {
 
   private static List<Generation> ofVolumes(
       @Nullable Generation only, @Nullable List<Generation> several) {
-    return several != null ? several : Stream.ofNullable(only).toList();
+    if (several != null) {
+      return several;
+    }
+    return only == null ? List.of() : List.of(only);
   }
 
   private Optional<Peer> peer(DrbdResourceState state) {

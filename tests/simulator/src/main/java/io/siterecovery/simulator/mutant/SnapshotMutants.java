@@ -15,7 +15,13 @@ import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Preflight;
+import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.status.Diagnosis;
+import io.siterecovery.failover.core.status.SiteHealth;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Bugs in starting a VM from a snapshot. */
@@ -29,12 +35,13 @@ final class SnapshotMutants {
             original -> seeing(original, SnapshotMutants::lost)),
         Mutant.deciding(
             "old-writer-is-ignored",
-            "a start from a snapshot overlooks the Primary that the old disks are connected to",
+            "a start from a snapshot overlooks a Primary of the old disks",
             original -> seeing(original, state -> hasWriter(state) ? lost(state) : state)));
   }
 
   private static boolean hasWriter(DrbdResourceState state) {
-    return state.peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
+    return state.role().is(Role.PRIMARY)
+        || state.peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
   }
 
   /** Only failovers that name a snapshot decide from the altered states. */
@@ -44,8 +51,13 @@ final class SnapshotMutants {
       @Override
       public FailoverState preflight(
           Pending pending, FailoverRequest request, Preflight.Observed observed) {
-        return (request.fromSnapshot().isPresent() ? altered : original)
-            .preflight(pending, request, observed);
+        // The site's status would show a running source too.
+        return request.fromSnapshot().isPresent()
+            ? altered.preflight(
+                pending,
+                request,
+                with(observed, Preflight.Observed::clusters, allDown(observed.clusters())))
+            : original.preflight(pending, request, observed);
       }
 
       @Override
@@ -56,10 +68,27 @@ final class SnapshotMutants {
     };
   }
 
+  private static Map<ClusterId, Optional<Diagnosis>> allDown(
+      Map<ClusterId, Optional<Diagnosis>> sites) {
+    Map<ClusterId, Optional<Diagnosis>> altered = new HashMap<>(sites);
+    altered.replaceAll(
+        (_, site) ->
+            site.map(
+                d ->
+                    d.health() == SiteHealth.API_ONLY_DOWN
+                        ? with(d, Diagnosis::health, SiteHealth.SITE_DOWN)
+                        : d));
+    return altered;
+  }
+
   private static DrbdResourceState lost(DrbdResourceState state) {
     return AlteredObservations.volumes(
-        with(state, DrbdResourceState::peers, List.of()),
-        volume -> with(volume, Volume::disk, Word.of(DiskState.INCONSISTENT)));
+        with(
+            with(state, DrbdResourceState::role, Word.of(Role.SECONDARY)),
+            DrbdResourceState::peers,
+            List.of()),
+        volume ->
+            with(with(volume, Volume::open, false), Volume::disk, Word.of(DiskState.INCONSISTENT)));
   }
 
   private SnapshotMutants() {}
