@@ -15,9 +15,12 @@ import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Preflight;
+import io.siterecovery.failover.core.group.GroupDecision;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.SiteHealth;
+import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +47,6 @@ final class SnapshotMutants {
         || state.peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
   }
 
-  /** Only failovers that name a snapshot decide from the altered states. */
   private static Decisions seeing(Decisions original, UnaryOperator<DrbdResourceState> alter) {
     Decisions altered = new AlteredEmergencies(original, r -> AlteredObservations.states(r, alter));
     return new AlteredDecisions(original) {
@@ -58,6 +60,24 @@ final class SnapshotMutants {
                 request,
                 with(observed, Preflight.Observed::clusters, allDown(observed.clusters())))
             : original.preflight(pending, request, observed);
+      }
+
+      /** A group checks for a writer once more before it starts a VM. */
+      @Override
+      public GroupDecision group(GroupObservation observed) {
+        boolean hasFailedOver =
+            observed
+                .activeSite()
+                .flatMap(observed::site)
+                .filter(site -> site.known() && site.cluster().toString().equals(World.WEST))
+                .isPresent();
+        return original.group(
+            hasFailedOver
+                ? with(
+                    observed,
+                    GroupObservation::replication,
+                    AlteredObservations.states(observed.replication(), alter))
+                : observed);
       }
 
       @Override
