@@ -62,14 +62,14 @@ final class SnapshotMutants {
             : original.preflight(pending, request, observed);
       }
 
-      /** A group checks for a writer once more before it starts a VM. */
+      // A group checks for a writer once more before it starts a VM.
       @Override
       public GroupDecision group(GroupObservation observed) {
         boolean hasFailedOver =
             observed
                 .activeSite()
                 .flatMap(observed::site)
-                .filter(site -> site.known() && site.cluster().toString().equals(World.WEST))
+                .filter(site -> site.known() && site.cluster().name().equals(World.WEST))
                 .isPresent();
         return original.group(
             hasFailedOver
