@@ -118,18 +118,22 @@ final class PossibleRequests {
   }
 
   private FailoverSpec spec() {
+    // The CRD allows a snapshot only in a confirmed emergency.
+    boolean emergency = choose.either();
+    boolean force = choose.either();
     return new FailoverSpec(
         GROUP.name(),
         choose.rarely(GROUP.namespace()).orElse(null),
         TARGET.name(),
-        choose.either() ? "planned" : "emergency",
-        /* force= */ choose.either(),
+        emergency ? "emergency" : "planned",
+        force,
         /* reason= */ null,
         /* dryRun= */ choose.rarely(),
         /* cancel= */ choose.rarely(),
         /* partial= */ choose.either() ? "Refuse" : "Allow",
         choose.rarely(new FailoverSpec.Reprotect(List.of())).orElse(null),
-        /* hold= */ choose.rarely());
+        /* hold= */ choose.rarely(),
+        emergency && force ? choose.rarely(PossibleStates.FROM_SNAPSHOT).orElse(null) : null);
   }
 
   private Subject subject() {
@@ -138,7 +142,8 @@ final class PossibleRequests {
             List.of(
                 new Subject.Unknown(),
                 new Subject.Ambiguous(List.of(GROUP)),
-                new Subject.Invalid(GROUP, "x")))
+                new Subject.Invalid(GROUP, "x"),
+                new Subject.NotRestored("x")))
         : new Subject.Known(GROUP, group());
   }
 

@@ -20,6 +20,8 @@ import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.taint.TaintRemovalRecord;
+import io.siterecovery.model.FailoverSpec.FromSnapshot;
+import io.siterecovery.model.FailoverSpec.RestoredPvc;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,12 @@ import java.util.function.Supplier;
 
 /** Draws the stored state of a running failover. */
 final class PossibleStates {
+
+  static final FromSnapshot FROM_SNAPSHOT =
+      new FromSnapshot(
+          "vm",
+          NOW.minusSeconds(3600),
+          List.of(new RestoredPvc(Fixtures.replication().volumes().getFirst().pvc(), "restored")));
 
   private static final AcceptedFailover USUAL = Fixtures.accepted();
   private static final Instant BEFORE_OPERATOR_TIMEOUT =
@@ -84,7 +92,7 @@ final class PossibleStates {
         choose.rarelyOneOf(List.of(new NotRecovered("b", "it did not stop"))),
         /* recalled= */ recall ? Set.of("vm") : Set.of(),
         /* wasHeld= */ choose.either(),
-        Optional.empty());
+        kind == Kind.CONFIRMED_EMERGENCY ? choose.rarely(FROM_SNAPSHOT) : Optional.empty());
   }
 
   /** Rarely beyond the end of the topics, as after they were recreated. */

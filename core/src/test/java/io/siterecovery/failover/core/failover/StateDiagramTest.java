@@ -72,6 +72,7 @@ class StateDiagramTest {
           "Known.group",
           "NotRecovered.vm",
           "NotRecovered.why",
+          "NotRestored.why",
           "Unknown.similar");
 
   /** RequestPolicy refuses such a request before it has a state. */
