@@ -1,5 +1,7 @@
 package io.siterecovery.agent.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.siterecovery.agent.core.ActionGuard.Local;
 import io.siterecovery.agent.core.ActionGuard.Owner;
 import io.siterecovery.events.drbd.DrbdAction;
@@ -8,6 +10,7 @@ import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
 import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.Generation;
 import io.siterecovery.events.drbd.Word;
 import java.time.Instant;
@@ -24,6 +27,9 @@ final class ActionCase {
   // The two sides of a recorded split brain.
   static final Generation LOSER = new Generation("2919219B4343DDFA", "3AD43751975F1AC6", 6268);
   static final Generation WINNER = new Generation("6553B3FB6E500F76", "3AD43751975F1AC6", 900);
+
+  /** The other disk of a consistency group. */
+  record SecondVolume(@Nullable Generation own, @Nullable Generation approved, Generation winner) {}
 
   String id = "a1";
   String action;
@@ -45,6 +51,7 @@ final class ActionCase {
   String near = "connection:Connected role:Secondary";
   String nearVolume = "replication:Established peer-disk:Diskless";
   @Nullable Generation own = LOSER;
+  @Nullable SecondVolume second;
   boolean exists = true;
   Optional<Owner> owner = Optional.of(new Owner("prod", "shop"));
   ActionHistory history = ActionHistory.EMPTY;
@@ -80,11 +87,20 @@ final class ActionCase {
         group,
         "uid",
         epoch,
-        new Expected(
-            List.of(new PeerRef("far", 1)), outdatedAllowed, approved, winner, approvedBytes, null),
+        expected(),
         NOW.minusSeconds(1),
         expiresAt,
         "jane");
+  }
+
+  private Expected expected() {
+    if (second != null && second.approved() != null) {
+      return Expected.diverged(
+          List.of(requireNonNull(approved), second.approved()),
+          List.of(requireNonNull(winner), second.winner()));
+    }
+    return new Expected(
+        List.of(new PeerRef("far", 1)), outdatedAllowed, approved, winner, approvedBytes, null);
   }
 
   Local local() {
@@ -115,6 +131,7 @@ final class ActionCase {
         .forEach(line -> view.read(line, NOW));
     DrbdResourceState state = view.state("r0").orElseThrow();
     Peer first = state.peers().getFirst();
+    PeerVolume volume = first.volumes().getFirst();
     return state.withPeers(
         List.of(
             new Peer(
@@ -123,7 +140,9 @@ final class ActionCase {
                 first.connection(),
                 first.role(),
                 null,
-                List.of(first.volumes().getFirst().withGeneration(own))),
+                second == null
+                    ? List.of(volume.withGeneration(own))
+                    : List.of(volume.withGeneration(own), volume.withGeneration(second.own()))),
             state.peers().getLast()));
   }
 }

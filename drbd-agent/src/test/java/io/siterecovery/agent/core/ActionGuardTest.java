@@ -36,6 +36,7 @@ import static io.siterecovery.events.drbd.DrbdAction.RESYNC;
 import static io.siterecovery.events.drbd.DrbdAction.VERIFY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.agent.core.ActionCase.SecondVolume;
 import io.siterecovery.agent.core.ActionGuard.Check;
 import io.siterecovery.agent.core.ActionGuard.Owner;
 import io.siterecovery.agent.core.ActionGuard.Refusal;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ActionGuardTest {
 
   private static final String ZERO = "0000000000000000";
+  private static final Generation UNWRITTEN = new Generation(LOSER.bitmapUuid(), ZERO, 0);
 
   record Row(DrbdAction action, String name, Consumer<ActionCase> change, List<Check> failing) {
     @Override
@@ -323,6 +325,26 @@ class ActionGuardTest {
             "the peer's generation is unknown",
             c -> c.winner = null,
             DIVERGED),
+        row(
+            DISCARD_DIVERGED_DATA,
+            "both volumes were approved",
+            c -> c.second = new SecondVolume(UNWRITTEN, UNWRITTEN, UNWRITTEN)),
+        row(
+            DISCARD_DIVERGED_DATA,
+            "the second volume was written after the approval",
+            c -> c.second = new SecondVolume(LOSER, UNWRITTEN, UNWRITTEN),
+            DATA_UNCHANGED),
+        row(
+            DISCARD_DIVERGED_DATA,
+            "only one of two volumes was approved",
+            c -> c.second = new SecondVolume(LOSER, null, WINNER),
+            DATA_UNCHANGED,
+            DIVERGED),
+        row(
+            DISCARD_DIVERGED_DATA,
+            "the generation of the second volume is unknown",
+            c -> c.second = new SecondVolume(null, null, WINNER),
+            DATA_UNCHANGED),
         row(DISCARD_DIVERGED_DATA, "connected again", c -> c.own = null, DATA_UNCHANGED, DIVERGED));
   }
 
