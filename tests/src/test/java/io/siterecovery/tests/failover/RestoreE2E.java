@@ -23,7 +23,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RestoreE2E {
 
   private static final String TWO_SITES = "no-quorum";
+  private static final String CHANGES_PROPERTIES = "PUT resource-definitions/restored-[^/]*";
 
   @RegisterExtension
   static final SharedWorld<FailoverWorld> WORLD = Worlds.ofClass(SnapshottedVm::world);
@@ -236,23 +239,7 @@ class RestoreE2E {
     String command = vm.command("--yes --at " + night.time());
     String guest = vm.guest(in.primary);
     long before = restoredResources();
-    for (String call :
-        List.of(
-            "POST resource-definitions",
-            "POST .*/snapshot-restore-volume-definition/.*",
-            "POST .*/snapshot-restore-resource/.*",
-            "PUT resource-definitions/restored-[^/]*")) {
-      killAfter(call, command);
-    }
-    for (String kind : List.of("persistentvolumes", "persistentvolumeclaims")) {
-      try (var _ =
-          in.world
-              .apiServer("cluster1")
-              .faults()
-              .add(new Faults.Match("create", kind), new Fault.TimeoutAfter())) {
-        assertThat(new PgctlPrompt(in.world).type(command).code()).isEqualTo(1);
-      }
-    }
+    interruptEachCreation("cluster1", command);
     assertThat(vm.guest(in.primary)).as("the VM is untouched so far").isEqualTo(guest);
 
     Process stopping = startAndHoldAtStop(vm, command);
@@ -270,14 +257,42 @@ class RestoreE2E {
     assertThat(restoredResources()).isEqualTo(before + 1);
 
     // After the last call to LINSTOR, the copy counts as used, and the next run makes another one.
-    killAt(
-        call ->
-            call.matches("PUT resource-definitions/restored-[^/]*")
-                && vm.guest(in.primary).isEmpty(),
-        command);
+    killAt(call -> call.matches(CHANGES_PROPERTIES) && vm.guest(in.primary).isEmpty(), command);
     vm.restore("--yes --at " + night.time());
     vm.assertWentBackTo(night, night);
     vm.awaitReady(in.primary);
+  }
+
+  @Test
+  void an_interrupted_start_from_a_snapshot_continues_from_each_step() throws Exception {
+    SnapshottedVm vm = SnapshottedVm.protect(in, "stranded", TWO_SITES);
+    Point night = vm.firstSnapshot();
+    String command = vm.command("--at latest --yes --force");
+    long before = restoredResources();
+    vm.loseSiteDuringResync();
+    try {
+      eventually(() -> new PgctlPrompt(in.world).type("status").text(), "pgctl restore stranded");
+      interruptEachCreation("cluster2", command);
+      assertThat(vm.claim(in.dr)).isEqualTo("stranded-disk");
+      assertThat(vm.guest(in.dr)).isEmpty();
+
+      // The second change marks the copy as used, so the next run makes another one.
+      AtomicInteger changes = new AtomicInteger();
+      killAt(call -> call.matches(CHANGES_PROPERTIES) && changes.incrementAndGet() == 2, command);
+      assertThat(vm.claim(in.dr)).isEqualTo("stranded-disk");
+
+      Process pgctl = new PgctlPrompt(in.world).start(command);
+      await().atMost(TIMEOUT).until(() -> !startsFromSnapshot("stranded").isBlank());
+      pgctl.destroyForcibly().waitFor();
+      eventually(() -> startsFromSnapshot("stranded"), "Completed");
+      vm.assertWentBackTo(night);
+      assertThat(restoredResources()).isEqualTo(before + 2);
+    } finally {
+      in.world.drbd().resyncRate(200L << 20);
+      in.world.powerOn("cluster1");
+    }
+    vm.awaitReady(in.dr);
+    assertThat(vm.guest(in.primary)).isEmpty();
   }
 
   @Test
@@ -450,6 +465,26 @@ class RestoreE2E {
     return restore;
   }
 
+  private void interruptEachCreation(String site, String command) throws Exception {
+    for (String call :
+        List.of(
+            "POST resource-definitions",
+            "POST .*/snapshot-restore-volume-definition/.*",
+            "POST .*/snapshot-restore-resource/.*",
+            CHANGES_PROPERTIES)) {
+      killAfter(call, command);
+    }
+    for (String kind : List.of("persistentvolumes", "persistentvolumeclaims")) {
+      try (var _ =
+          in.world
+              .apiServer(site)
+              .faults()
+              .add(new Faults.Match("create", kind), new Fault.TimeoutAfter())) {
+        assertThat(new PgctlPrompt(in.world).type(command).code()).isEqualTo(1);
+      }
+    }
+  }
+
   private void killAfter(String call, String command) throws Exception {
     killAt(made -> made.matches(call), command);
   }
@@ -468,6 +503,17 @@ class RestoreE2E {
     pgctl.complete(new PgctlPrompt(in.world).start(command));
     assertThat(pgctl.join().waitFor()).as("pgctl was killed").isEqualTo(137);
     in.world.linstor().setListener((_, _) -> {});
+  }
+
+  /** The phases of the VM's Failovers from a snapshot, other than dry runs. */
+  private String startsFromSnapshot(String vm) {
+    String path =
+        "jsonpath={range .items[?(@.spec.fromSnapshot.virtualMachine==\"%s\")]}{.spec.dryRun} {.status.phase}{\"\\n\"}{end}";
+    return in.dr
+        .ok("get", "failovers", "-n", NAMESPACE, "-o", path.formatted(vm))
+        .lines()
+        .filter(line -> !line.startsWith("true"))
+        .collect(Collectors.joining());
   }
 
   private long restoredResources() {
