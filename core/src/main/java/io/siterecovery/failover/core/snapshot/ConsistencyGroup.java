@@ -27,9 +27,7 @@ public final class ConsistencyGroup {
 
   /** The label alone proves nothing, because it counts only when the volume is created. */
   private static boolean isMember(GroupObservation observed, Disk disk) {
-    return disk.pv()
-        .map(PersistentVolumeFact::volumeHandle)
-        .map(VolumeHandle::of)
+    return handle(disk)
         .filter(
             handle ->
                 handle.number() > 0
@@ -39,6 +37,31 @@ public final class ConsistencyGroup {
                     || observed.replication().reportsOf(handle.resource()).stream()
                         .anyMatch(report -> report.state().volumes().size() > 1))
         .isPresent();
+  }
+
+  /**
+   * The VM's PVCs that have the label in vain, because no two of them share a resource. The user
+   * then relies on an order of writes that DRBD does not keep. Beside a group that exists, a
+   * separate disk needs the label for snapshots, and is no mistake.
+   */
+  public static List<String> labeledInVain(Member vm) {
+    List<Disk> labeled =
+        vm.disks().stream()
+            .filter(disk -> label(disk).isPresent() && !disk.isOfDrbdOperator())
+            .toList();
+    long resources =
+        labeled.stream()
+            .flatMap(disk -> handle(disk).stream())
+            .map(VolumeHandle::resource)
+            .distinct()
+            .count();
+    return resources > 1 && resources == labeled.size()
+        ? labeled.stream().map(Disk::claim).toList()
+        : List.of();
+  }
+
+  private static Optional<VolumeHandle> handle(Disk disk) {
+    return disk.pv().map(PersistentVolumeFact::volumeHandle).map(VolumeHandle::of);
   }
 
   /** The values of the label that select the VM's PVCs. */

@@ -54,7 +54,7 @@ public final class GroupFindings {
       Set<String> unreachable,
       List<String> rebuilding,
       List<ManualCommand> rebuildCommands,
-      Optional<String> replicationMismatch,
+      List<String> replicationMismatches,
       List<String> unsafeClasses,
       List<DownNode> downNodes,
       List<Replication.Host> outOfService,
@@ -433,15 +433,11 @@ public final class GroupFindings {
           FindingType.DRIFTED,
           "some of its resources differ at the standby site");
     }
-    context
-        .replicationMismatch()
-        .ifPresent(
-            how ->
-                found.add(
-                    raise(
-                            FindingType.REPLICATION_MISMATCH,
-                            "DRBD does not replicate as was asked for")
-                        .withDetails(List.of(how))));
+    if (!context.replicationMismatches().isEmpty()) {
+      found.add(
+          raise(FindingType.REPLICATION_MISMATCH, "DRBD does not replicate as was asked for")
+              .withDetails(context.replicationMismatches()));
+    }
     if (!context.unprotectedDisks().isEmpty()) {
       found.add(
           raise(

@@ -463,7 +463,7 @@ class DeploymentFindingsTest {
                 unreachable,
                 List.of(),
                 List.of(),
-                Optional.empty(),
+                List.of(),
                 List.of(),
                 downNodes.getOrDefault(name, List.of()),
                 List.of(),

@@ -387,7 +387,7 @@ public final class GroupReport {
             .collect(Collectors.toSet()),
         rebuild.map(ReplicaRebuild.Report::disks).orElse(List.of()),
         rebuild.stream().flatMap(report -> report.commands().stream()).toList(),
-        new StorageSetup(observed).mismatch(),
+        new StorageSetup(observed).mismatches(),
         new StorageSetup(observed).unsafeClasses(),
         downNodes.all(members),
         downNodes.stillOutOfService(),

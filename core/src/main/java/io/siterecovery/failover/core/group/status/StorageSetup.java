@@ -1,12 +1,15 @@
 package io.siterecovery.failover.core.group.status;
 
+import io.siterecovery.common.ConsistencyGroups;
 import io.siterecovery.common.LinstorProperties;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.failover.core.group.membership.ReplicaPlacement;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
+import io.siterecovery.failover.core.snapshot.ConsistencyGroup;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.UserText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +45,28 @@ record StorageSetup(GroupObservation observed) {
         : Optional.of(protocols.equals(Set.of("C")) ? SYNCHRONOUS : ASYNCHRONOUS);
   }
 
-  /** How the replication differs from what the group, or else its deployment, asks for. */
-  Optional<String> mismatch() {
+  /** How the replication differs from what was asked for, each with its fix. */
+  List<String> mismatches() {
+    return Stream.concat(protocolMismatch().stream(), separateDisks()).toList();
+  }
+
+  private Stream<String> separateDisks() {
+    return observed.activeSite().flatMap(observed::site).stream()
+        .flatMap(site -> site.members().stream())
+        .map(ConsistencyGroup::labeledInVain)
+        .filter(pvcs -> !pvcs.isEmpty())
+        .limit(UserText.MAX_NAMED)
+        .map(
+            pvcs ->
+                "%s: the PVCs %s are separate DRBD resources, although they have the label %s. Copy them into a consistency group as docs/guides/consistency-groups.md describes, or remove the label"
+                    .formatted(
+                        observed.group(),
+                        UserText.names(pvcs, pvc -> pvc),
+                        ConsistencyGroups.LABEL));
+  }
+
+  /** The group's request overrides its deployment's. */
+  private Optional<String> protocolMismatch() {
     Optional<String> asked =
         observed
             .definition()
