@@ -191,6 +191,7 @@ final class CdiPlayer implements AutoCloseable {
   private static ObjectNode claimOf(JsonNode dataVolume) {
     String name = dataVolume.at("/metadata/name").asText();
     ObjectNode claim = ownedClaim(name, dataVolume);
+    dataVolume.at("/metadata/labels").forEachEntry(claim.withObject("/metadata/labels")::set);
     ObjectNode annotations = claim.withObject("/metadata/annotations");
     dataVolume.at("/metadata/annotations").forEachEntry(annotations::set);
     annotations.remove(WorkloadPlayers.POPULATION);

@@ -119,6 +119,42 @@ class ConsistencyGroupE2E {
     db.failOver(in.dr, in.primary);
   }
 
+  @Test
+  @Order(5)
+  void a_label_that_cdi_hides_from_the_driver_is_reported() {
+    in.primary.apply(
+        """
+        apiVersion: kubevirt.io/v1
+        kind: VirtualMachine
+        metadata: {name: erp, namespace: production}
+        spec:
+          runStrategy: Always
+          dataVolumeTemplates: [%s, %s]
+          template:
+            spec:
+              domain: {resources: {requests: {memory: 1Gi}}}
+              volumes: [{name: log, dataVolume: {name: erp-log}}, {name: data, dataVolume: {name: erp-data}}]
+        """
+            .formatted(labeledBlank("erp-log"), labeledBlank("erp-data")));
+    SnapshottedVm erp = new SnapshottedVm(in, "erp");
+    erp.awaitRunning(in.primary);
+    in.primary.apply(FailoverWorld.group(CANONICAL, NAMESPACE, "erp", "erp"));
+    eventually(() -> erp.status(in.primary, "{.status.findings}"), "are separate DRBD resources");
+    assertThat(db.status(in.primary, "{.status.findings}")).doesNotContain("separate");
+
+    in.primary.ok(
+        "label",
+        "pvc",
+        "erp-log",
+        "erp-data",
+        "-n",
+        NAMESPACE,
+        "linstor.csi.linbit.com/consistency-group-");
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> !erp.status(in.primary, "{.status.findings}").contains("separate"));
+  }
+
   private List<String> resources(Kubectl site) {
     return Stream.of(db.status(site, "{..volumes[*].drbdResource}").split(" ")).distinct().toList();
   }
@@ -127,6 +163,11 @@ class ConsistencyGroupE2E {
     Kubectl.Answer answer = pgctl.type(command);
     assertThat(answer.code()).as(answer.text()).isZero();
     return answer.text();
+  }
+
+  private static String labeledBlank(String name) {
+    return "{metadata: {name: %s, labels: {linstor.csi.linbit.com/consistency-group: erp}}, spec: {source: {blank: {}}, storage: {storageClassName: two-sites, resources: {requests: {storage: 1Gi}}}}}"
+        .formatted(name);
   }
 
   private static String member(String name) {
