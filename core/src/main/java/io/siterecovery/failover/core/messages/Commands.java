@@ -147,6 +147,10 @@ public final class Commands {
     return "pgctl restore %s -n %s --list".formatted(vm, group.namespace());
   }
 
+  public static String restoreLatest(String namespace, String vm) {
+    return "pgctl restore %s -n %s --at latest".formatted(vm, namespace);
+  }
+
   public static String reprotect(GroupId group) {
     return "pgctl reprotect " + named(group);
   }

@@ -284,7 +284,8 @@ public final class DeploymentFindings {
                 null,
                 "The same applies to %d more: %s"
                     .formatted(rest.size(), names(subjects(rest), Subject::id)))
-            .withSubjects(subjects(rest));
+            .withSubjects(subjects(rest))
+            .withDetails(rest.stream().flatMap(SnapshotAdvice::commandOf).toList());
     return Stream.concat(sorted.stream().limit(UserText.MAX_NAMED), Stream.of(more)).toList();
   }
 

@@ -49,6 +49,20 @@ final class SnapshotAdvice {
                 .orElse(null));
   }
 
+  /** Keeps the command of a finding that is summed up with others, and so loses its action. */
+  static Stream<String> commandOf(Finding finding) {
+    Action action = finding.action();
+    Finding.Subject group = finding.about();
+    return action != null && group != null && action.type().equals(Action.RESTORE)
+        ? Stream.of(
+            "If %s cannot wait, make sure that its site is off, then run: %s"
+                .formatted(
+                    action.name(),
+                    Commands.restoreLatest(
+                        String.valueOf(group.namespace()), String.valueOf(action.name()))))
+        : Stream.empty();
+  }
+
   /** For a group that cannot be recovered while its active site is still there. */
   static Stream<String> duringResync(ReportedGroup group) {
     return "Syncing".equals(group.status().syncState())

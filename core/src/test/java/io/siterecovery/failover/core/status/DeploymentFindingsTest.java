@@ -127,6 +127,26 @@ class DeploymentFindingsTest {
   }
 
   @Test
+  void groups_that_are_summed_up_keep_the_command_that_starts_a_vm_from_its_snapshot() {
+    verdicts.put("east", "SiteDown");
+    groups.clear();
+    for (int n = 1; n <= 7; n++) {
+      ObjectNode group = group("g" + n);
+      ObjectNode vm = vm(group).put("name", "vm" + n);
+      vm.putArray("volumes").addObject().put("pvc", "disk").put("localDisk", "Inconsistent");
+      if (n != 6) {
+        vm.putArray("snapshots").add(START.toString());
+      }
+      set(group, "ReadyForEmergency", "False", "NotRecoverable");
+    }
+    assertThat(findings())
+        .filteredOn(one -> one.message().equals("The same applies to 2 more: shop/g6, shop/g7"))
+        .flatMap(Finding::details)
+        .containsExactly(
+            "If vm7 cannot wait, make sure that its site is off, then run: pgctl restore vm7 -n shop --at latest");
+  }
+
+  @Test
   void a_waiting_run_leads_with_its_outage_and_gives_the_only_next_step() throws IOException {
     group("db").put("activeCluster", "west");
     set(web, "Owned", "False", "Moving");
