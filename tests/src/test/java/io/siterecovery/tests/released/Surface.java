@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One public surface as text: subjects, such as a field or a command, and lines about each. A line
@@ -28,6 +29,9 @@ final class Surface {
 
   private static final Pattern RULE_WITH_FIELD =
       Pattern.compile("! holds !has\\(self\\.(\\w+)\\) \\|\\| ");
+
+  private static final Pattern RULE_THAT_KEEPS_FIELD =
+      Pattern.compile("! holds has\\(self\\.(\\w+)\\) == has\\(oldSelf\\.\\1\\)$");
 
   private final Map<String, Set<String>> subjects = new TreeMap<>();
 
@@ -103,8 +107,9 @@ final class Surface {
 
   /** No released object has a field that is new, so none fails a rule that applies only with it. */
   private static boolean isOnlyForNewField(String subject, String demand, Surface released) {
-    Matcher rule = RULE_WITH_FIELD.matcher(demand);
-    return rule.lookingAt() && !released.has(subject + "." + rule.group(1));
+    return Stream.of(RULE_WITH_FIELD, RULE_THAT_KEEPS_FIELD)
+        .map(form -> form.matcher(demand))
+        .anyMatch(rule -> rule.lookingAt() && !released.has(subject + "." + rule.group(1)));
   }
 
   /** True if everything that met the old demands meets this one. */

@@ -75,6 +75,27 @@ class SurfaceTest {
   }
 
   @Test
+  void a_new_rule_may_forbid_adding_and_removing_a_new_field_but_nothing_more() {
+    Surface present =
+        Surface.read(
+            """
+            spec
+              ! holds has(self.fresh) == has(oldSelf.fresh)
+              ! holds has(self.fresh) == has(oldSelf.fresh) && false
+              ! holds has(self.fresh) == has(oldSelf.old)
+              ! holds has(self.old) == has(oldSelf.old)
+            spec.fresh
+            spec.old
+            """);
+
+    assertThat(Surface.breaks(Surface.read("spec\nspec.old\n"), present))
+        .containsExactly(
+            "spec: is new: ! holds has(self.fresh) == has(oldSelf.fresh) && false",
+            "spec: is new: ! holds has(self.fresh) == has(oldSelf.old)",
+            "spec: is new: ! holds has(self.old) == has(oldSelf.old)");
+  }
+
+  @Test
   void a_release_promises_no_new_constructor_of_a_record() {
     Surface present = Surface.read("Spec\n  int size()\n  new()\n  new(int)\n  record\n");
 
