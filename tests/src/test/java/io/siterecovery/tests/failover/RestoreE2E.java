@@ -508,9 +508,10 @@ class RestoreE2E {
   /** The phases of the VM's Failovers from a snapshot, other than dry runs. */
   private String startsFromSnapshot(String vm) {
     String path =
-        "jsonpath={range .items[?(@.spec.fromSnapshot.virtualMachine==\"%s\")]}{.spec.dryRun} {.status.phase}{\"\\n\"}{end}";
+        "jsonpath={range .items[?(@.spec.fromSnapshot.virtualMachine==\"%s\")]}{.spec.dryRun} {.status.phase}{\"\\n\"}{end}"
+            .formatted(vm);
     return in.dr
-        .ok("get", "failovers", "-n", NAMESPACE, "-o", path.formatted(vm))
+        .ok("get", "failovers", "-n", NAMESPACE, "-o", path)
         .lines()
         .filter(line -> !line.startsWith("true"))
         .collect(Collectors.joining());
