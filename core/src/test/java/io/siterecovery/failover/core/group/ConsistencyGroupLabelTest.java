@@ -40,6 +40,12 @@ class ConsistencyGroupLabelTest extends GroupScene {
     assertThat(mismatches(disk("log", null, "pvc-2"), disk("data", "db", "pvc-3"))).isEmpty();
   }
 
+  @Test
+  void nor_disks_of_the_drbd_operator_which_has_no_consistency_groups() {
+    driver = PersistentVolumeFact.DRBD_OPERATOR;
+    assertThat(mismatches(disk("log", "db", "pvc-2"), disk("data", "db", "pvc-3"))).isEmpty();
+  }
+
   private List<String> mismatches(Disk... disks) {
     settled();
     source.others =

@@ -147,6 +147,18 @@ class DeploymentFindingsTest {
   }
 
   @Test
+  void groups_that_are_summed_up_for_another_reason_are_not_told_to_start_from_a_snapshot() {
+    groups.clear();
+    for (int n = 1; n <= 7; n++) {
+      set(group("g" + n), "Owned", "Unknown", "LeftBetween");
+    }
+    assertThat(findings())
+        .filteredOn(one -> one.message().startsWith("The same applies"))
+        .singleElement()
+        .satisfies(rest -> assertThat(rest.details()).isEmpty());
+  }
+
+  @Test
   void a_waiting_run_leads_with_its_outage_and_gives_the_only_next_step() throws IOException {
     group("db").put("activeCluster", "west");
     set(web, "Owned", "False", "Moving");
