@@ -18,13 +18,17 @@ rules:
   - apiGroups: [drbd.io]
     resources: [drbdvolumes/status]
     verbs: [update]
-  # update: the labels of backing PVCs, and the annotations of frontend PVs.
+  # update: the labels and owners of backing PVCs, and the annotations of frontend PVs.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, create, update, delete]
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get, list, watch, create, update, delete]
+  # A backing PVC gets its Namespace as a second owner, so that it outlives its VM.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
   # Holder pods. list also finds the node where a VM runs.
   - apiGroups: [""]
     resources: [pods]

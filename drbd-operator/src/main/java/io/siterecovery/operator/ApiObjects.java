@@ -30,6 +30,11 @@ record ApiObjects(KubernetesClient client, String namespace) implements ClusterO
   }
 
   @Override
+  public String namespaceUid() {
+    return client.namespaces().withName(namespace).require().getMetadata().getUid();
+  }
+
+  @Override
   public Optional<Node> node(String name) {
     return Optional.ofNullable(client.nodes().withName(name).get());
   }

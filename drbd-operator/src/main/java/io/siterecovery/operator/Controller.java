@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.fabric8.kubernetes.client.informers.cache.Cache;
 import io.fabric8.kubernetes.client.informers.cache.ReducedStateItemStore;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.operator.core.ClusterPolicy;
 import io.siterecovery.operator.core.ClusterStep;
 import io.siterecovery.operator.core.Placement;
@@ -33,6 +34,7 @@ public final class Controller implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Controller.class);
   private static final String BY_UID = "uid";
+  private static final String BY_BACKING = "backing";
   private static final int INVALID = 422;
 
   /** More than any volume needs at once. The rest follows after the other volumes' turns. */
@@ -69,7 +71,16 @@ public final class Controller implements AutoCloseable {
   }
 
   private void watch() {
-    known.addIndexers(Map.of(BY_UID, volume -> List.of(volume.getMetadata().getUid())));
+    known.addIndexers(
+        Map.of(
+            BY_UID,
+            volume -> List.of(volume.getMetadata().getUid()),
+            BY_BACKING,
+            volume ->
+                List.of(
+                    volume.getMetadata().getNamespace()
+                        + "/"
+                        + volume.<String>get("status", "backingPVC"))));
     reconciler.watch(
         client.pods().inAnyNamespace().withLabel(Placement.RESOURCE).runnableInformer(0),
         this::ownerOf);
@@ -80,6 +91,14 @@ public final class Controller implements AutoCloseable {
             .withLabel(Placement.RESOURCE)
             .runnableInformer(0),
         this::ownerOf);
+    // A backing PVC can get an owner at any time.
+    reconciler.watchAll(
+        client
+            .persistentVolumeClaims()
+            .inAnyNamespace()
+            .withLabel(ApiGroups.PROTECTED_VM)
+            .runnableInformer(0),
+        claim -> keysBy(BY_BACKING, Cache.metaNamespaceKeyFunc(claim)));
     reconciler.watch(
         client.persistentVolumes().withLabel(Placement.RESOURCE).runnableInformer(0),
         this::ownerOf);
@@ -120,9 +139,13 @@ public final class Controller implements AutoCloseable {
 
   private Optional<String> ownerOf(HasMetadata object) {
     String uid = object.getMetadata().getAnnotations().getOrDefault(Placement.VOLUME_UID, "");
-    return known.getIndexer().byIndex(BY_UID, uid).stream()
-        .findFirst()
-        .map(Cache::metaNamespaceKeyFunc);
+    return keysBy(BY_UID, uid).stream().findFirst();
+  }
+
+  private List<String> keysBy(String index, String value) {
+    return known.getIndexer().byIndex(index, value).stream()
+        .map(Cache::metaNamespaceKeyFunc)
+        .toList();
   }
 
   private boolean reconcile(String key) {

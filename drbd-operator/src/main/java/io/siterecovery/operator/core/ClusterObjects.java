@@ -20,6 +20,8 @@ public interface ClusterObjects {
 
   Optional<Pod> pod(String name);
 
+  String namespaceUid();
+
   Optional<PodDisruptionBudget> budget(String name);
 
   Optional<Node> node(String name);

@@ -69,9 +69,11 @@ public record ClusterPolicy(
                     .map(Placement::backingClaim)
                     .orElseGet(() -> Provisioning.backingClaim(volume, cluster)))
             .filter(
-                claim -> labels.stream().anyMatch(claim.getMetadata().getLabels()::containsKey));
+                claim ->
+                    BackingOwners.isKept(claim)
+                        || labels.stream().anyMatch(claim.getMetadata().getLabels()::containsKey));
     if (labeled.isPresent()) {
-      var claim = labeled.get().edit().editMetadata();
+      var claim = BackingOwners.released(labeled.get()).edit().editMetadata();
       labels.forEach(claim::removeFromLabels);
       return new Update(claim.and().build());
     }

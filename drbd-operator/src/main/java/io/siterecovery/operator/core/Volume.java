@@ -3,6 +3,7 @@ package io.siterecovery.operator.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.siterecovery.common.OperatorModel;
 import io.siterecovery.model.DrbdVolumeSpec;
 import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.crd.Names;
@@ -45,7 +46,7 @@ public record Volume(ObjectMeta meta, DrbdVolumeSpec spec, DrbdVolumeStatus stat
 
   /** The DRBD resource. Both clusters derive the same name. */
   public String resource() {
-    return "drbdvol-" + hash(namespace() + "/" + name(), HASH_DIGITS);
+    return OperatorModel.RESOURCE_PREFIX + hash(namespace() + "/" + name(), HASH_DIGITS);
   }
 
   public String frontendClaim() {
@@ -53,7 +54,7 @@ public record Volume(ObjectMeta meta, DrbdVolumeSpec spec, DrbdVolumeStatus stat
   }
 
   public String metadataClaim() {
-    return resource() + "-metadata";
+    return OperatorModel.metadataClaim(resource());
   }
 
   public String holderPod() {

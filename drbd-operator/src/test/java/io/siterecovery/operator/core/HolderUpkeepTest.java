@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -219,5 +220,46 @@ class HolderUpkeepTest {
     in.volume = TestVolumes.of(source("Filesystem", false));
     in.addClaim("db");
     in.claim("db").getSpec().setVolumeMode("Filesystem");
+  }
+
+  @Test
+  void a_backing_pvc_outlives_its_owner_for_as_long_as_it_is_protected() {
+    fileSystemSource();
+    in.settle();
+    assertThat(owners()).isEmpty();
+
+    // As an earlier release has left it.
+    ownBy("DataVolume");
+    assertThat(in.settle()).isInstanceOf(ClusterStep.Done.class);
+    assertThat(owners()).containsExactly("DataVolume", "Namespace");
+
+    in.volume.meta().setDeletionTimestamp("2026-01-01T00:00:00Z");
+    in.nodes.clear();
+    in.settle();
+    assertThat(owners()).containsExactly("DataVolume");
+  }
+
+  @Test
+  void the_namespace_does_not_stay_as_the_only_owner() {
+    fileSystemSource();
+    ownBy("VirtualMachine");
+    in.settle();
+    assertThat(owners()).containsExactly("VirtualMachine", "Namespace");
+    in.claim("db").getMetadata().getOwnerReferences().removeFirst();
+    in.settle();
+    assertThat(owners()).isEmpty();
+  }
+
+  private void ownBy(String kind) {
+    in.claim("db")
+        .getMetadata()
+        .getOwnerReferences()
+        .add(new OwnerReference("example.com/v1", true, true, kind, "db", "uid-of-owner"));
+  }
+
+  private List<String> owners() {
+    return in.claim("db").getMetadata().getOwnerReferences().stream()
+        .map(OwnerReference::getKind)
+        .toList();
   }
 }

@@ -241,6 +241,11 @@ final class PaperCluster {
     }
 
     @Override
+    public String namespaceUid() {
+      return "uid-of-namespace";
+    }
+
+    @Override
     public List<Node> nodes() {
       return List.copyOf(nodes.values());
     }
