@@ -5,6 +5,7 @@ import static io.vertx.core.Future.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.protection.Eligibility;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Collects the facts that decide whether a VM can be protected. */
 final class EligibilityFacts {
@@ -35,8 +37,10 @@ final class EligibilityFacts {
   private final Ports ports;
   private final Tenant tenant;
   private final TenantView view;
+  private final ProtectionObserver observer;
 
-  EligibilityFacts(Ports ports, TenantView view) {
+  EligibilityFacts(Ports ports, TenantView view, ProtectionObserver observer) {
+    this.observer = observer;
     this.ports = ports;
     this.tenant = ports.tenant();
     this.view = view;
@@ -79,10 +83,58 @@ final class EligibilityFacts {
         .findFirst()
         .map(
             other ->
-                "ProtectionRequest %s already protects VM %s; delete one of the two requests"
+                (other.deleting()
+                        ? "ProtectionRequest %s of VM %s is still being deleted; this request continues once it is gone"
+                        : "ProtectionRequest %s already protects VM %s; delete one of the two requests")
                     .formatted(other.name(), request.spec().vmName()))
+        .or(() -> wrongSite(request))
+        .or(() -> takenDisk(request, all))
         .map(fault -> new Eligibility.Result(List.of(fault), Map.of()))
         .orElseGet(() -> Eligibility.of(subject(request), policies()));
+  }
+
+  /** A VM that has failed over leaves its definition, and outdated disks, at the other site. */
+  private Optional<String> wrongSite(ObservedRequest request) {
+    String here = observer.here(request);
+    String there = observer.there(request);
+    return !observer.hasVolumes(request)
+            && observer.runs(there, request)
+            && !observer.runs(here, request)
+        ? Optional.of(
+            "VM %s runs on %s, not on %s; delete this request, and create one with sourceCluster: %2$s"
+                .formatted(request.spec().vmName(), there, here))
+        : Optional.empty();
+  }
+
+  /**
+   * A DRBDVolume has the name of its PVC, so two VMs of a namespace cannot both have one for it.
+   */
+  private Optional<String> takenDisk(ObservedRequest request, List<ObservedRequest> all) {
+    List<String> claims =
+        observer
+            .fact(observer.here(request), request)
+            .map(VirtualMachineFact::claims)
+            .orElse(List.of());
+    return all.stream()
+        .filter(other -> other.spec().vmNamespace().equals(request.spec().vmNamespace()))
+        .filter(
+            other ->
+                !other.spec().vmName().equals(request.spec().vmName())
+                    && observer.hasVolumes(other))
+        .flatMap(
+            other ->
+                ProtectionObserver.disks(other).stream()
+                    .flatMap(disk -> Stream.of(disk.volume(), disk.frontend()))
+                    .filter(claim -> claim != null && claims.contains(claim))
+                    .map(
+                        claim ->
+                            "a PVC named %s is already replicated for VM %s; give VM %s another PVC, or delete ProtectionRequest %s if that VM no longer needs it"
+                                .formatted(
+                                    claim,
+                                    other.spec().vmName(),
+                                    request.spec().vmName(),
+                                    other.name())))
+        .findFirst();
   }
 
   private Subject subject(ObservedRequest request) {
@@ -131,7 +183,9 @@ final class EligibilityFacts {
         .map(
             pvc ->
                 new Eligibility.Pvc(
-                    pvc.at("/status/phase").asText("Pending"),
+                    pvc.path("metadata").has("deletionTimestamp")
+                        ? Eligibility.Pvc.TERMINATING
+                        : pvc.at("/status/phase").asText("Pending"),
                     pvc.at("/spec/storageClassName").asText(null),
                     pvc.at("/spec/volumeMode").asText("Filesystem"),
                     bytes(pvc),

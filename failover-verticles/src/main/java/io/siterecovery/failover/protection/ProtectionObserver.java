@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
+import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.adapter.ResponseFacts;
@@ -19,6 +20,7 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.OperatorPvcs;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.failover.view.facts.TypedResource;
@@ -98,9 +100,16 @@ final class ProtectionObserver {
           volume.map(TypedResource::spec),
           status,
           volume.filter(v -> isSettled(v.fact(), status)).isPresent(),
-          volume.map(v -> v.meta().resourceVersion()).orElse(""));
+          volume.map(v -> v.meta().resourceVersion()).orElse(""),
+          volume
+              .map(
+                  v ->
+                      new OperatorPvcs(view, cluster, request.spec().vmNamespace())
+                          .terminating(v.fact()))
+              .orElse(List.of()));
     } catch (MalformedResource unreadable) {
-      return new Replica(cluster, reachable, Optional.empty(), DrbdVolumeStatus.NONE, false, "");
+      return new Replica(
+          cluster, reachable, Optional.empty(), DrbdVolumeStatus.NONE, false, "", List.of());
     }
   }
 
@@ -114,6 +123,11 @@ final class ProtectionObserver {
       String cluster, ObservedRequest request, String name) {
     return view.resource(TypedKind.DRBD_VOLUME, cluster, request.spec().vmNamespace(), name)
         .filter(found -> !isOfAnother(found.fact(), request));
+  }
+
+  boolean hasVolumes(ObservedRequest request) {
+    return disks(request).stream()
+        .anyMatch(disk -> volume(here(request), request, disk.volume()).isPresent());
   }
 
   /** A request that was restored from a backup has a new uid, and keeps its DRBDVolumes. */
@@ -140,7 +154,7 @@ final class ProtectionObserver {
     Optional<VirtualMachineFact> vm = fact(here, request);
     if (vm.isEmpty()) {
       boolean gone = api.filter(ReachabilityFact::complete).isPresent();
-      return gone ? new Machine.Gone() : new Machine.Unknown();
+      return gone ? new Machine.Gone(elsewhere(request)) : new Machine.Unknown();
     }
     boolean running = runs(here, request);
     Use use = use(new HashSet<>(vm.get().claims()), volumes);
@@ -154,7 +168,8 @@ final class ProtectionObserver {
         bypassesDrbd(request, use, volumes),
         false,
         Optional.ofNullable(vm.get().problem()),
-        elsewhere(request));
+        elsewhere(request),
+        disksOf(request, vm.get()));
   }
 
   /** Whether the VM has its new disks but is not running yet. */
@@ -172,8 +187,19 @@ final class ProtectionObserver {
   Optional<String> elsewhere(ObservedRequest request) {
     String there = there(request);
     boolean moved =
-        runs(there, request) && (!runs(here(request), request) || isActiveSite(there, request));
-    return moved ? Optional.of(there) : Optional.empty();
+        isActiveSite(there, request)
+            || (runs(there, request)
+                && !runs(here(request), request)
+                && !isActiveSite(here(request), request));
+    return moved && hasFrontends(there, request) ? Optional.of(there) : Optional.empty();
+  }
+
+  /** A VM of the same name on other disks is left from an earlier protection, or unrelated. */
+  private boolean hasFrontends(String cluster, ObservedRequest request) {
+    List<String> claims = fact(cluster, request).map(VirtualMachineFact::claims).orElse(List.of());
+    return disks(request).stream()
+        .map(Disk::frontend)
+        .anyMatch(pvc -> pvc != null && claims.contains(pvc));
   }
 
   private boolean isActiveSite(String cluster, ObservedRequest request) {
@@ -240,7 +266,18 @@ final class ProtectionObserver {
         bypassesDrbd(request, use, volumes),
         keepsFrontends(request, use, volumes),
         fact(here(request), request).map(VirtualMachineFact::problem),
-        elsewhere(request));
+        elsewhere(request),
+        disksOf(request, vm.fact()));
+  }
+
+  private Set<String> disksOf(ObservedRequest request, VirtualMachineFact vm) {
+    Set<String> claims = new HashSet<>(vm.claims());
+    Optional.ofNullable(vm.definition())
+        .map(VirtualMachineDefinition::discs)
+        .ifPresent(discs -> discs.forEach(claims::remove));
+    claims.addAll(
+        view.stateDisks(here(request), request.spec().vmNamespace(), request.spec().vmName()));
+    return claims;
   }
 
   private boolean bypassesDrbd(ObservedRequest request, Use use, List<Volume> volumes) {
@@ -317,7 +354,10 @@ final class ProtectionObserver {
         .isEmpty();
   }
 
-  private static Use use(Set<String> claims, List<Volume> volumes) {
+  /** A disk that was removed from the protected VM says nothing about the others. */
+  static Use use(Set<String> claims, List<Volume> replicated) {
+    List<Volume> volumes =
+        replicated.stream().filter(v -> !v.isSwitched() || v.isAmong(claims)).toList();
     return ProtectedVm.use(
         claims,
         volumes.stream().map(v -> v.disk().claim()).toList(),

@@ -80,8 +80,8 @@ public final class ProtectionRequests implements Capability {
     TenantView view = services.view();
     this.objects = services.store(TypedKind.PROTECTION_REQUEST);
     this.requests = new RequestList(ports, view);
-    this.subjects = new EligibilityFacts(ports, view);
     this.observer = new ProtectionObserver(ports, view, services.views());
+    this.subjects = new EligibilityFacts(ports, view, observer);
     this.volumes = new VolumeWrites(ports, view, observer);
     this.nodes = new ChosenNodes(ports, view, services.views(), observer);
     this.mirror = new VolumeMirror(ports, view, observer);

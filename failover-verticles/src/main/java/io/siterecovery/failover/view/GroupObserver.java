@@ -200,7 +200,7 @@ final class GroupObserver {
         view.pastFailovers(group),
         restrictions(held, present)
             .with(surplus, pending, unjoined(group, waiting, ownership))
-            .expecting(tenant.granted().protocol()),
+            .expecting(tenant.granted().protocol(), tenant.usesDrbdOperator()),
         view.pastTests(group),
         network(group),
         view.network().selection(group),

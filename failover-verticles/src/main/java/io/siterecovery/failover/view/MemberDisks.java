@@ -99,10 +99,11 @@ final class MemberDisks {
             .or(() -> reservedFor(cluster, namespace, claim))
             .or(() -> pvc.isEmpty() ? lastOf(cluster, namespace, claim) : Optional.empty())
             .filter(_ -> !foreign);
+    Optional<PersistentVolumeFact> pv = volume.flatMap(v -> volume(cluster, v));
     return new Disk(
         claim,
         pvc,
-        volume.flatMap(v -> volume(cluster, v)),
+        pv,
         pvc.map(PersistentVolumeClaimFact::storageClass)
             .flatMap(
                 s -> view.get(StorageClassFact.class, cluster, ResourceKind.STORAGE_CLASS, "", s)),
@@ -113,7 +114,10 @@ final class MemberDisks {
             .anyMatch(
                 site ->
                     view.list(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace)
-                        .containsKey(claim)));
+                        .containsKey(claim)),
+        pv.filter(PersistentVolumeFact::replicatedByOperator)
+            .map(_ -> new OperatorPvcs(view, cluster, namespace).terminatingBelow(claim))
+            .orElse(List.of()));
   }
 
   /** Removes the name of a foreign volume, so that no reader of the disk can follow it. */

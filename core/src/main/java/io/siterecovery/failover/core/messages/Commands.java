@@ -151,6 +151,10 @@ public final class Commands {
     return "pgctl restore %s -n %s --at latest".formatted(vm, namespace);
   }
 
+  public static String protect(String vm, String namespace) {
+    return "pgctl protect %s -n %s".formatted(vm, namespace);
+  }
+
   public static String reprotect(GroupId group) {
     return "pgctl reprotect " + named(group);
   }

@@ -80,6 +80,12 @@ public final class ReplicaMessages {
     return issues.stream().map(ReplicaMessages::of).distinct().toList();
   }
 
+  /** For a backing or metadata PVC of the DRBD Operator. */
+  public static String terminating(String pvc, String site) {
+    return "PVC %s on %s is being deleted, and takes a replica with it at the next drain or reboot. To keep the data, run: %s"
+        .formatted(pvc, site, Commands.explain("\"PVC below DRBD\""));
+  }
+
   /** Commands, each with its node, as a list in a sentence. */
   public static String commands(List<String> commands) {
     return String.join("; ", commands) + WHERE;

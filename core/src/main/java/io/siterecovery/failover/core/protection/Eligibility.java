@@ -23,7 +23,21 @@ import org.jspecify.annotations.Nullable;
 public final class Eligibility {
 
   /** A DRBDReplicationPolicy of the deployment. */
-  public record Policy(String name, DrbdReplicationPolicySpec spec) {}
+  public record Policy(String name, DrbdReplicationPolicySpec spec) {
+
+    /** The policy as it applies to a VM that runs at its DR cluster. */
+    Policy reversed() {
+      return new Policy(
+          name,
+          new DrbdReplicationPolicySpec(
+              spec.drbdProtocol(),
+              spec.storageClassMappings().stream()
+                  .map(m -> new ClassMapping(m.drStorageClass(), m.primaryStorageClass()))
+                  .toList(),
+              spec.drCluster(),
+              spec.primaryCluster()));
+    }
+  }
 
   /**
    * A PVC at the source.
@@ -37,7 +51,11 @@ public final class Eligibility {
       String volumeMode,
       long bytes,
       boolean state,
-      Optional<String> user) {}
+      Optional<String> user) {
+
+    /** The phase of a PVC that is being deleted, as kubectl shows it. */
+    public static final String TERMINATING = "Terminating";
+  }
 
   /**
    * The facts about the VM of a request.
@@ -102,7 +120,8 @@ public final class Eligibility {
               ? "there is no DRBDReplicationPolicy in this namespace; create one that"
                   + " maps the storage classes of "
                   + vm
-              : "no DRBDReplicationPolicy has %s as its primaryCluster".formatted(source));
+              : "no DRBDReplicationPolicy has %s as its primaryCluster or drCluster"
+                  .formatted(source));
     }
     policy.ifPresent(p -> faults.addAll(endpoints(p)));
     Map<String, Planned> volumes = new LinkedHashMap<>();
@@ -139,10 +158,15 @@ public final class Eligibility {
     return new Result(List.of(fault), Map.of());
   }
 
-  /** If several policies fit, prefers the first one that maps all storage classes. */
+  /**
+   * If several policies fit, prefers the first one that maps all storage classes. One that is
+   * written for this direction comes before one that has to be read in reverse.
+   */
   private static Optional<Policy> choose(String source, Subject subject, List<Policy> policies) {
     List<Policy> fitting =
-        policies.stream().filter(p -> p.spec().primaryCluster().name().equals(source)).toList();
+        Stream.concat(policies.stream(), policies.stream().map(Policy::reversed))
+            .filter(p -> p.spec().primaryCluster().name().equals(source))
+            .toList();
     return fitting.stream()
         .filter(p -> subject.claims().values().stream().allMatch(c -> classThere(c, p).isPresent()))
         .findFirst()
@@ -211,6 +235,9 @@ public final class Eligibility {
       return Optional.of(
           "is also used by VM " + claim.user().get() + "; give each VM a dedicated disk");
     }
+    if (claim.phase().equals(Pvc.TERMINATING)) {
+      return Optional.of("is being deleted; copy it to a new PVC, and give the VM that one");
+    }
     return claim.phase().equals("Bound")
         ? Optional.empty()
         : Optional.of("is " + claim.phase() + ", not Bound; start the VM once to bind it");
@@ -220,8 +247,8 @@ public final class Eligibility {
     Optional<String> there = classThere(claim, policy);
     if (there.isEmpty()) {
       return Optional.of(
-          "storage class %s is not in storageClassMappings of DRBDReplicationPolicy %s; add it"
-              .formatted(claim.storageClass(), policy.name()));
+          "storage class %s is not in storageClassMappings of DRBDReplicationPolicy %s; add it as the class on %s"
+              .formatted(claim.storageClass(), policy.name(), subject.source().orElseThrow()));
     }
     return subject.targetClasses().isEmpty() || subject.targetClasses().contains(there.get())
         ? Optional.empty()

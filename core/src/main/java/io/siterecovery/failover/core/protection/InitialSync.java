@@ -87,7 +87,7 @@ final class InitialSync {
   /** The only way into the phase Protected. */
   static ProtectionStep confirm(ProtectionRequestStatus status, ProtectionObservation observed) {
     return observed.all(Replica::isReplicating)
-        ? new Enter(status.in(PROTECTED, null, Reports.replicated(observed), observed.now()))
+        ? new Enter(status.in(PROTECTED, null, ProtectedVmUpkeep.health(observed), observed.now()))
         : begin(status, observed);
   }
 

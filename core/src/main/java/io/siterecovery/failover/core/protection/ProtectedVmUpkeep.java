@@ -22,7 +22,9 @@ final class ProtectedVmUpkeep {
       ProtectionRequestStatus status, ProtectionObservation observed) {
     return switch (observed.vm()) {
       case Machine.Unknown _ -> Optional.of(ProtectionPolicy.idle(status, observed));
-      case Machine.Gone _ -> Optional.of(report(status, Reports.VM_DELETED, observed));
+      case Machine.Gone(Optional<String> elsewhere) when elsewhere.isPresent() ->
+          Optional.of(new Enter(status.at(elsewhere.get())));
+      case Machine.Gone _ -> Optional.of(report(status, Reports.deletedVm(status), observed));
       case Machine.Observed vm -> upkeep(status, vm, observed);
     };
   }
@@ -58,7 +60,14 @@ final class ProtectedVmUpkeep {
     return report(status, health(observed), observed);
   }
 
-  private static String health(ProtectionObservation observed) {
+  /** The message of a request in the phase Protected. */
+  static String health(ProtectionObservation observed) {
+    return Reports.terminating(observed)
+        .or(() -> Reports.addedDisks(observed))
+        .orElseGet(() -> replication(observed));
+  }
+
+  private static String replication(ProtectionObservation observed) {
     if (observed.operatorFault().isPresent()) {
       return "replication is interrupted: " + Reports.fault(observed);
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -64,7 +65,10 @@ public record ProtectionObservation(
     /** The VM's cluster is unreachable. */
     record Unknown() implements Machine {}
 
-    record Gone() implements Machine {}
+    /**
+     * @param elsewhere the other cluster, if the VM has failed over to it
+     */
+    record Gone(Optional<String> elsewhere) implements Machine {}
 
     /**
      * @param generation of the VM's spec
@@ -77,6 +81,7 @@ public record ProtectionObservation(
      * @param keepsFrontends its guest still uses frontend PVCs that the spec no longer names
      * @param problem KubeVirt's reason why the VM does not start
      * @param elsewhere the other cluster, if the VM runs there and not here
+     * @param disks the PVCs of its disks, without CD-ROMs and memory dumps
      */
     record Observed(
         Use use,
@@ -88,7 +93,8 @@ public record ProtectionObservation(
         boolean bypassesDrbd,
         boolean keepsFrontends,
         Optional<String> problem,
-        Optional<String> elsewhere)
+        Optional<String> elsewhere,
+        Set<String> disks)
         implements Machine {}
   }
 
@@ -110,6 +116,21 @@ public record ProtectionObservation(
           .allMatch(r -> r.backing().filter(pvc -> !pvc.equals(disk.claim())).isPresent());
     }
 
+    /** Whether one of these PVCs is this disk, above or below DRBD. */
+    public boolean isAmong(Set<String> claims) {
+      return Stream.of(
+              disk.claim(),
+              disk.frontend(),
+              here.status().frontendPVC(),
+              here.backing().orElse(null))
+          .anyMatch(claim -> claim != null && claims.contains(claim));
+    }
+
+    /** Whether the DRBDVolume records that the VM has been switched to its frontend PVC. */
+    public boolean isSwitched() {
+      return here.spec().map(spec -> spec.sourcePVC() == null).orElse(disk.frontend() != null);
+    }
+
     Replica otherThan(Replica replica) {
       return replica.equals(here) ? there : here;
     }
@@ -126,6 +147,7 @@ public record ProtectionObservation(
    * @param spec empty if the DRBDVolume does not exist
    * @param settled whether the status belongs to the present spec
    * @param version the resourceVersion; empty if the DRBDVolume does not exist
+   * @param terminating the backing PVC and the metadata PVC, if they are being deleted
    */
   public record Replica(
       String cluster,
@@ -133,7 +155,8 @@ public record ProtectionObservation(
       Optional<DrbdVolumeSpec> spec,
       DrbdVolumeStatus status,
       boolean settled,
-      String version) {
+      String version,
+      List<String> terminating) {
 
     boolean is(String phase) {
       return spec.isPresent() && settled && phase.equals(status.phase());
@@ -165,6 +188,11 @@ public record ProtectionObservation(
     public Optional<String> backing() {
       return spec.map(DrbdVolumeSpec::backingPVC)
           .or(() -> Optional.ofNullable(status.backingPVC()));
+    }
+
+    /** Whether the data goes as soon as the operator lets go of the backing PVC. */
+    boolean losesData() {
+      return backing().filter(terminating::contains).isPresent();
     }
 
     /** An unreachable cluster does not block progress; it is updated later. */
@@ -211,13 +239,7 @@ public record ProtectionObservation(
 
   /** Whether a DRBDVolume records that the VM has been switched to its frontend PVCs. */
   boolean isSwitched() {
-    return volumes.stream()
-        .anyMatch(
-            v ->
-                v.here()
-                    .spec()
-                    .map(spec -> spec.sourcePVC() == null)
-                    .orElse(v.disk().frontend() != null));
+    return volumes.stream().anyMatch(Volume::isSwitched);
   }
 
   /** Whether a replica lacks what the other cluster reports, and both can be written now. */

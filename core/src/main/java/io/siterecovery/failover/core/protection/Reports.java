@@ -5,11 +5,18 @@ import static io.siterecovery.failover.core.protection.ProtectionPolicy.disks;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.isOver;
 import static java.util.stream.Collectors.joining;
 
+import io.siterecovery.common.OperatorModel;
+import io.siterecovery.failover.core.messages.ReplicaMessages;
+import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.model.ProtectionRequestStatus;
+import io.siterecovery.model.UserText;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** The messages of a ProtectionRequest that several phases share. */
 final class Reports {
@@ -95,11 +102,47 @@ final class Reports {
         observed.volumes().stream().map(v -> v.disk().claim()).collect(joining(", "));
     // Users are told to delete a PVC only if both replicas are known to be on other PVCs.
     return observed.volumes().stream().allMatch(Volume::isCopied)
-        ? "all writes are replicated. The VM's original PVCs are kept; delete them when you no"
+        ? OperatorModel.REPLICATED
+            + ". The VM's original PVCs are kept; delete them when you no"
             + " longer need them: "
             + originals
-        : "all writes are replicated. Do not delete the VM's original PVCs, which hold its data: "
+        : OperatorModel.REPLICATED
+            + ". Do not delete the VM's original PVCs, which hold its data: "
             + originals;
+  }
+
+  /** Disks that the VM has got since its protection. */
+  static Optional<String> addedDisks(ProtectionObservation observed) {
+    List<String> added =
+        observed.vm() instanceof Machine.Observed vm
+            ? vm.disks().stream()
+                .filter(
+                    claim -> observed.volumes().stream().noneMatch(v -> v.isAmong(Set.of(claim))))
+                .sorted()
+                .toList()
+            : List.of();
+    return added.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "disks that were added after the VM's protection are not replicated: %s. To replicate them, run: %s"
+                .formatted(UserText.names(added, claim -> claim), OperatorModel.PROTECT_AGAIN));
+  }
+
+  /** A PVC below DRBD that is being deleted. The VM's own data comes first. */
+  static Optional<String> terminating(ProtectionObservation observed) {
+    return Stream.concat(
+            observed.volumes().stream().map(Volume::here).filter(Replica::losesData),
+            observed.replicas())
+        .filter(replica -> !replica.terminating().isEmpty())
+        .findFirst()
+        .map(
+            replica ->
+                ReplicaMessages.terminating(replica.terminating().getFirst(), replica.cluster()));
+  }
+
+  static String deletedVm(ProtectionRequestStatus status) {
+    return "the VM was deleted, and its disks are kept. Create it again with the PVCs %s, or delete this ProtectionRequest"
+        .formatted(UserText.names(disks(status), disk -> String.valueOf(disk.frontend())));
   }
 
   static String changedBack(ProtectionRequestStatus status, ProtectionObservation observed) {

@@ -23,6 +23,7 @@ import io.siterecovery.model.ProtectionRequestStatus;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides how a VM returns to unreplicated disks after its ProtectionRequest is deleted.
@@ -52,6 +53,8 @@ final class Unprotection {
     }
     return switch (observed.vm()) {
       case Machine.Unknown _ -> report(status, status.cluster() + " is unreachable", observed);
+      case Machine.Gone(Optional<String> elsewhere) when elsewhere.isPresent() ->
+          new Enter(status.at(elsewhere.get()));
       case Machine.Gone _ -> remove(status, observed);
       // Safety: the VM runs on the other cluster, so its definition here must not be started,
       // too.
@@ -102,6 +105,17 @@ final class Unprotection {
 
   private static ProtectionStep release(
       ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
+    // Safety: the PVC would go with the operator's pod, and the VM could not start on it.
+    if (!observed.allHere(replica -> !replica.losesData())
+        && !ProtectionPolicy.UNDOING.equals(status.step())) {
+      return isUnderWay(status)
+          ? enter(
+              status,
+              ProtectionPolicy.UNDOING,
+              "a PVC below DRBD is being deleted; the VM keeps its replicated disks",
+              observed)
+          : report(status, Reports.terminating(observed).orElseThrow(), observed);
+    }
     if (observed.group().isPresent()) {
       return report(
           status,
@@ -123,6 +137,10 @@ final class Unprotection {
       }
       default -> begin(status, observed);
     };
+  }
+
+  private static boolean isUnderWay(ProtectionRequestStatus status) {
+    return Stream.of(STOPPING, RELEASING, RETURNING).anyMatch(step -> step.equals(status.step()));
   }
 
   /**

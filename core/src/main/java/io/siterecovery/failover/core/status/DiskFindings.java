@@ -41,6 +41,18 @@ final class DiskFindings {
                     .toList()));
   }
 
+  static Optional<Finding> terminating(ReportedGroup group, List<String> pvcs) {
+    return pvcs.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            FindingType.REPLICA_TERMINATING
+                .raise(
+                    group.subject(),
+                    "%s: someone has deleted %s below DRBD"
+                        .formatted(group.id(), UserText.count(pvcs.size(), "PVC")))
+                .withDetails(pvcs));
+  }
+
   private static String described(ReplacedDisk disk) {
     return "%s: the previous data of PVC %s is in the Released PersistentVolume %s on %s"
         .formatted(disk.vm(), disk.pvc(), disk.volume(), disk.site());

@@ -60,6 +60,7 @@ enum FindingType {
   NOT_REACHABLE("NotReachable", Finding.WARNING),
   RAN_AT_BOTH_SITES("RanAtBothSites", Finding.WARNING),
   LAST_COPY("LastCopy", Finding.WARNING),
+  REPLICA_TERMINATING("ReplicaTerminating", Finding.WARNING),
   CREDENTIAL_EXPIRES("CredentialExpires", Finding.WARNING),
   UNPROTECTED_DISK("UnprotectedDisk", Finding.WARNING),
   REPLICAS_REBUILT("ReplicasRebuilt", Finding.WARNING, Trait.BLOCKS),

@@ -47,6 +47,7 @@ public final class GroupFindings {
    * @param unprotectedDisks a sentence about each disk that a failover would leave behind
    * @param secondPrimaries a sentence about each disk that is also open at the standby site
    * @param storageFails whether a fault of its storage keeps a VM from writing
+   * @param terminatingPvcs a sentence about each PVC below DRBD that is being deleted
    * @param excused the reasons of the warnings that routine work explains
    */
   public record Context(
@@ -64,6 +65,7 @@ public final class GroupFindings {
       boolean storageFails,
       Set<String> excused,
       List<ReplacedDisk> replacedDisks,
+      List<String> terminatingPvcs,
       Instant now) {}
 
   private final ReportedGroup group;
@@ -181,6 +183,7 @@ public final class GroupFindings {
     replication(standby);
     readiness(standby);
     DiskFindings.replaced(group, context.replacedDisks()).ifPresent(found::add);
+    DiskFindings.terminating(group, context.terminatingPvcs()).ifPresent(found::add);
     upkeep();
     if (!active.equals(context.sites().getFirst())) {
       found.add(raise(FindingType.FAILBACK_PENDING, "failed over to " + active));

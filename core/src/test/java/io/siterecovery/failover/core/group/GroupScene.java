@@ -240,6 +240,7 @@ public abstract class GroupScene {
     boolean isImported;
 
     boolean claimGoes;
+    List<String> terminatingBelow = List.of();
     @Nullable Boolean sharedFiles;
     @Nullable String stateOf;
     String volumePhase = "Bound";
@@ -459,7 +460,8 @@ public abstract class GroupScene {
                       true))
               : Map.of(),
           Optional.empty(),
-          diskElsewhere);
+          diskElsewhere,
+          terminatingBelow);
     }
   }
 }

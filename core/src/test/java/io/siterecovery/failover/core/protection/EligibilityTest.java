@@ -162,6 +162,24 @@ class EligibilityTest {
         hasPolicy ? List.of(new Policy("policy", policy)) : List.of());
   }
 
+  @Test
+  void a_vm_at_the_dr_site_is_protected_with_the_policy_in_reverse() {
+    source = Optional.of("cluster2");
+    targetClasses = Set.of("rbd");
+    claims.put("web-disk", claim("Bound", "rbd-dr", Optional.empty()));
+    assertThat(answer().faults()).isEmpty();
+    Planned disk = Objects.requireNonNull(answer().volumes().get("web-disk"));
+    assertThat(disk.here().storageClassName()).isEqualTo("rbd-dr");
+    assertThat(disk.there().storageClassName()).isEqualTo("rbd");
+    assertThat(Objects.requireNonNull(disk.here().peer()).endpoint()).isEqualTo("10.0.0.1:7000");
+  }
+
+  @Test
+  void a_pvc_that_is_being_deleted_is_refused() {
+    claims.put("web-disk", claim(Pvc.TERMINATING, "rbd", Optional.empty()));
+    assertThat(fault()).contains("PVC web-disk for VM web: is being deleted");
+  }
+
   private static Pvc claim(String phase, String storageClass, Optional<String> user) {
     return new Pvc(phase, storageClass, "Block", 5, false, user);
   }

@@ -8,7 +8,9 @@ import io.siterecovery.model.DrbdVolumeSpec;
 import io.siterecovery.model.DrbdVolumeSpec.Peer;
 import io.siterecovery.model.DrbdVolumeStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What is special about an operator that puts DRBD underneath the VM's PVC. */
@@ -204,6 +206,47 @@ class InPlaceProtectionTest {
     assertThat(world.gone).isTrue();
     assertThat(world.guest).isTrue();
     assertThat(world.guestUses).isEqualTo(Use.OWN);
+  }
+
+  @Test
+  void a_disk_that_was_added_later_is_reported_as_not_replicated() {
+    world.settle();
+    world.added = Set.of("data-drbd", "logs");
+    assertThat(decided()).startsWith("disks that were added").contains("not replicated: logs.");
+    world.added = Set.of("data-drbd");
+    assertThat(decided()).startsWith("all writes are replicated");
+  }
+
+  @Test
+  void a_vm_does_not_return_to_a_pvc_that_is_being_deleted() {
+    world.settle();
+    world.terminatingHere = List.of("data");
+    assertThat(decided()).startsWith("PVC data on cluster1 is being deleted");
+    world.deleting = true;
+    world.pass(A_WHILE);
+    assertThat(world.gone).isFalse();
+    assertThat(world.stops).isOne();
+  }
+
+  @Test
+  void a_vm_is_started_again_if_its_pvc_is_deleted_while_it_is_stopped() {
+    world.settle();
+    world.deleting = true;
+    world.until("Releasing");
+    world.terminatingHere = List.of("data");
+    world.pass(A_WHILE);
+    assertThat(world.gone).isFalse();
+    assertThat(world.guest).isTrue();
+    assertThat(world.guestUses).isEqualTo(Use.FRONTEND);
+  }
+
+  @Test
+  void a_vm_needs_no_metadata_to_return_to_its_pvc() {
+    world.settle();
+    world.terminatingHere = List.of("drbdvol-1-metadata");
+    world.deleting = true;
+    world.pass(A_WHILE);
+    assertThat(world.gone).isTrue();
   }
 
   private void restartOn(Use disks) {

@@ -64,6 +64,8 @@ final class ProtectionModel {
   @Nullable String faultThere;
 
   boolean failsHere;
+  List<String> terminatingHere = List.of();
+  Set<String> added = Set.of();
   String diskHere = "UpToDate";
 
   /** Whether the operator has been given the Secret, without which it does not try to connect. */
@@ -101,7 +103,14 @@ final class ProtectionModel {
 
   private Replica replica(String cluster, @Nullable DrbdVolumeSpec its, DrbdVolumeStatus said) {
     boolean settled = Objects.equals(said.observedGeneration(), (long) specGeneration);
-    return new Replica(cluster, reachable, Optional.ofNullable(its), said, settled, "");
+    return new Replica(
+        cluster,
+        reachable,
+        Optional.ofNullable(its),
+        said,
+        settled,
+        "",
+        cluster.equals("cluster1") ? terminatingHere : List.of());
   }
 
   private ProtectionObservation observe() {
@@ -123,7 +132,8 @@ final class ProtectionModel {
             inPlace && guest && guestUses == Use.OWN && use == Use.OWN,
             inPlace && guest && guestUses == Use.FRONTEND && use == Use.OWN,
             problem,
-            elsewhere),
+            elsewhere,
+            added),
         List.of(volume()),
         Optional.empty());
   }

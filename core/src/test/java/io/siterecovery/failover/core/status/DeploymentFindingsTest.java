@@ -505,6 +505,7 @@ class DeploymentFindingsTest {
                 true,
                 Set.of(),
                 replaced,
+                List.of(),
                 now),
             status.findings());
     json.set("findings", ResourceJson.mapper().valueToTree(found));

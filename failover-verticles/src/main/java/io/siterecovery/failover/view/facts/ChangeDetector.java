@@ -67,7 +67,7 @@ final class ChangeDetector {
           isOnlyExempted(before, after)
               ? new Change.Machines(key.namespace(), Set.of())
               : new Change.Running(key.namespace(), Set.of(pod.vm()));
-      case PersistentVolumeClaimFact _ -> pvc(key);
+      case PersistentVolumeClaimFact pvc -> pvc(key, pvc);
       case PersistentVolumeFact _ -> disks.volume(key.cluster(), key.name());
       case VolumeAttachmentFact at -> running(disks.volume(key.cluster(), at.volume()));
       case FenceFact _ -> fence(key, before, after);
@@ -199,8 +199,12 @@ final class ChangeDetector {
         : change;
   }
 
-  private Change pvc(FactKey key) {
+  private Change pvc(FactKey key, PersistentVolumeClaimFact pvc) {
     Set<String> vms = disks.users(key.namespace(), key.name());
+    if (vms.isEmpty() && pvc.meta().deleting()) {
+      // It may be below a disk of the DRBD Operator.
+      return new Change.Namespace(key.namespace());
+    }
     if (disks.needing(key) instanceof Change.Machines(_, var readers) && !readers.isEmpty()) {
       vms = new HashSet<>(vms);
       vms.addAll(readers);

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.membership;
 
+import io.siterecovery.common.OperatorModel;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.StorageClassFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
@@ -11,6 +12,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.messages.Commands;
+import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.BootOrder;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
@@ -237,6 +239,10 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
         faults.add(
             "PVC %s for VM %s: is %s, not Bound"
                 .formatted(disk.claim(), member.name(), disk.pvc().get().phase()));
+      } else if (disk.isBeingDeleted() && disk.isOfDrbdOperator()) {
+        faults.add(
+            "PVC %s for VM %s: is being deleted. Restart the VM, and the DRBD Operator creates the PVC again with its data"
+                .formatted(disk.claim(), member.name()));
       } else if (disk.isBeingDeleted()) {
         faults.add(
             ("PVC %s for VM %s: is being deleted and will be removed when the VM stops. Stop"
@@ -276,6 +282,10 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
       return;
     }
     String where = "PVC " + disk.claim() + " for VM " + member.name() + ": ";
+    if (replicated.observed().restrictions().usesDrbdOperator() && !isOfLinstor(disk)) {
+      faults.add(where + howToReplicate(member, replicated.observed().group()));
+      return;
+    }
     if (Boolean.TRUE.equals(disk.pvc().get().sharedFiles())) {
       faults.add(
           where
@@ -298,6 +308,18 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
         warnings.add(where + remedy(disk));
       }
     }
+  }
+
+  private static String howToReplicate(Member member, GroupId group) {
+    return member.disks().stream().anyMatch(Disk::isOfDrbdOperator)
+        ? "is not replicated, because it was added after the VM's protection. To replicate it, run: "
+            + OperatorModel.PROTECT_AGAIN
+        : "is not replicated by the DRBD Operator. Remove the VM from the group, and add it again after you have run: "
+            + Commands.protect(member.name(), group.namespace());
+  }
+
+  private static boolean isOfLinstor(Disk disk) {
+    return disk.storageClass().filter(ReplicaPlacement::spans).isPresent();
   }
 
   private static boolean isOfOtherStorage(Disk disk) {

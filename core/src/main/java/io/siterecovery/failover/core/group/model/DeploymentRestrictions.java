@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  *     provisioned
  * @param unjoined the state of the VMs that have not joined the group; empty if there are none
  * @param protocol the DRBD protocol that the deployment expects
+ * @param usesDrbdOperator whether its disks are to be replicated by the DRBD Operator, and not by
+ *     LINSTOR
  */
 public record DeploymentRestrictions(
     Optional<String> refusesFailovers,
@@ -21,7 +23,8 @@ public record DeploymentRestrictions(
     ExcessMembers excess,
     PendingMembers pending,
     Optional<UnjoinedVms> unjoined,
-    Optional<String> protocol) {
+    Optional<String> protocol,
+    boolean usesDrbdOperator) {
 
   public static final DeploymentRestrictions NONE =
       new DeploymentRestrictions(Optional.empty(), Optional.empty());
@@ -34,7 +37,8 @@ public record DeploymentRestrictions(
         ExcessMembers.NONE,
         PendingMembers.NONE,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   /** Why VMs added to a protected group are not protected. */
@@ -46,11 +50,11 @@ public record DeploymentRestrictions(
   public DeploymentRestrictions with(
       ExcessMembers surplus, PendingMembers elsewhere, Optional<UnjoinedVms> state) {
     return new DeploymentRestrictions(
-        refusesFailovers, refusesProtection, surplus, elsewhere, state, protocol);
+        refusesFailovers, refusesProtection, surplus, elsewhere, state, protocol, usesDrbdOperator);
   }
 
-  public DeploymentRestrictions expecting(Optional<String> expected) {
+  public DeploymentRestrictions expecting(Optional<String> expected, boolean drbdOperator) {
     return new DeploymentRestrictions(
-        refusesFailovers, refusesProtection, excess, pending, unjoined, expected);
+        refusesFailovers, refusesProtection, excess, pending, unjoined, expected, drbdOperator);
   }
 }

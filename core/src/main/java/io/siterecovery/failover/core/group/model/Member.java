@@ -215,6 +215,8 @@ public record Member(
    * @param sharedWith other users of the same PersistentVolumeClaim or DRBD resource, as text for
    *     users
    * @param isElsewhere whether another site has a PersistentVolumeClaim of the same name
+   * @param terminatingBelow the DRBD Operator's backing PVC and metadata PVC of the disk, if they
+   *     are being deleted
    */
   public record Disk(
       String claim,
@@ -223,7 +225,19 @@ public record Member(
       Optional<StorageClassFact> storageClass,
       Map<String, VolumeAttachmentFact> attachments,
       Optional<String> sharedWith,
-      boolean isElsewhere) {
+      boolean isElsewhere,
+      List<String> terminatingBelow) {
+
+    public Disk(
+        String claim,
+        Optional<PersistentVolumeClaimFact> pvc,
+        Optional<PersistentVolumeFact> pv,
+        Optional<StorageClassFact> storageClass,
+        Map<String, VolumeAttachmentFact> attachments,
+        Optional<String> sharedWith,
+        boolean isElsewhere) {
+      this(claim, pvc, pv, storageClass, attachments, sharedWith, isElsewhere, List.of());
+    }
 
     public boolean attached() {
       return !attachments.isEmpty();
@@ -237,7 +251,7 @@ public record Member(
     public Disk notAttachedTo(Set<String> hosts) {
       Map<String, VolumeAttachmentFact> own = new HashMap<>(attachments);
       own.values().removeIf(attachment -> hosts.contains(attachment.node()));
-      return new Disk(claim, pvc, pv, storageClass, own, sharedWith, isElsewhere);
+      return new Disk(claim, pvc, pv, storageClass, own, sharedWith, isElsewhere, terminatingBelow);
     }
 
     /** Whether the DRBD Operator created the disk at both sites. It also manages the disk. */

@@ -407,6 +407,7 @@ public final class GroupReport {
             .isPresent(),
         routine.excusedReasons(),
         observed.replacedDisks(),
+        new TerminatingReplicas(observed).all(),
         observed.now());
   }
 

@@ -142,7 +142,8 @@ record ReadinessConditions(
             () ->
                 SpecReconciliation.condition(observed)
                     .map(c -> new Refusal("Contested", c.message())))
-        .or(this::doubleWriters);
+        .or(this::doubleWriters)
+        .or(new TerminatingReplicas(observed)::refusal);
   }
 
   /** The replicas agree while two guests corrupt a disk, so verification would find no loss. */
