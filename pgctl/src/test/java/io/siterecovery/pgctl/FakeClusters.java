@@ -134,7 +134,12 @@ public final class FakeClusters implements AutoCloseable {
         if (code == 200) {
           writes.add(method + " " + parts[1] + " " + parts[parts.length - 2]);
         }
-        respond(exchange, code, body);
+        respond(
+            exchange,
+            code,
+            code == 409 && method.equals("POST")
+                ? ResourceJson.mapper().createObjectNode().put("message", "already exists")
+                : body);
       }
     }
   }
@@ -154,6 +159,12 @@ public final class FakeClusters implements AutoCloseable {
   }
 
   private int write(String method, String key, JsonNode body) {
+    if (method.equals("POST")) {
+      return objects.putIfAbsent(key + "/" + body.at("/metadata/name").asText(), (ObjectNode) body)
+              == null
+          ? 200
+          : 409;
+    }
     ObjectNode stored = objects.get(key);
     if (stored == null) {
       return 404;

@@ -99,7 +99,7 @@ final class VerifySteps implements AutoCloseable {
         run.request(
             ResourceKind.PROTECTION_REQUEST,
             run.name(),
-            ProtectCommand.spec(run.name(), run.namespace(), run.zone()));
+            ProtectCommand.spec(run.name(), run.namespace(), run.zone().primary()));
     wait.until(
         () ->
             VerifyChecks.protection(
