@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -31,8 +33,15 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
   /** For a restored resource, the site at which its resource group places a tie-breaker. */
   private final Map<String, String> tieBreakerSites = new ConcurrentHashMap<>();
 
+  private final List<Consumer<String>> lostListeners = new CopyOnWriteArrayList<>();
+
   LinstorNodes(DrbdKernels kernels) {
     this.kernels = kernels;
+  }
+
+  /** The listener gets each node that {@code node lost} has removed. */
+  void onLost(Consumer<String> listener) {
+    lostListeners.add(listener);
   }
 
   /** Destroys the disks of hosts that are off. When such a host starts, it has no resources. */
@@ -141,6 +150,9 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
                 "the sandbox knows: linstor node lost NODE, linstor resource create NODE RESOURCE [--storage-pool POOL]"));
       }
       resources = List.copyOf(kernels.resources.keySet());
+    }
+    if (command.startsWith("node lost") && refusal.isEmpty()) {
+      lostListeners.forEach(listener -> listener.accept(arguments.get(2)));
     }
     resources.forEach(kernels::changed);
     return refusal

@@ -45,6 +45,8 @@ public final class LinstorRest implements ProxiedService {
     DIES_HALFWAY,
     /** The same, and the connection stays open for a minute. */
     HANGS_HALFWAY,
+    /** As {@link #DIES_HALFWAY}, and the snapshot stays without flags until it is deleted. */
+    RESTARTS_HALFWAY,
     /** The snapshot is taken, but the response is lost. */
     ANSWER_LOST
   }
@@ -85,6 +87,7 @@ public final class LinstorRest implements ProxiedService {
     this.drbd = drbd;
     this.snapshots =
         new LinstorSnapshots(drbd, pause, pauses, resource -> described(resource).path("props"));
+    drbd.linstor().onLost(snapshots::discardOn);
   }
 
   public void fault(InjectedFault next) {
@@ -198,6 +201,10 @@ public final class LinstorRest implements ProxiedService {
         "DELETE",
         "resource-definitions/%s/snapshots/%s".formatted(resource, name),
         JSON.missingNode());
+  }
+
+  boolean isInterrupted(String resource, String name) {
+    return snapshots.get(resource, name).filter(one -> one.flags().isEmpty()).isPresent();
   }
 
   boolean hasSeveralVolumes(String resource) {

@@ -39,10 +39,20 @@ final class LinstorSnapshots {
       String name,
       String resource,
       List<String> nodes,
-      boolean successful,
+      List<String> flags,
       List<Long> kib,
       Instant at,
-      JsonNode properties) {}
+      JsonNode properties) {
+
+    boolean successful() {
+      return flags.contains("SUCCESSFUL");
+    }
+
+    Snapshot without(String node) {
+      List<String> others = nodes.stream().filter(one -> !one.equals(node)).toList();
+      return new Snapshot(name, resource, others, flags, kib, at, properties);
+    }
+  }
 
   private final DrbdWorld drbd;
   private final Duration pause;
@@ -64,7 +74,7 @@ final class LinstorSnapshots {
 
   synchronized List<ObjectNode> of(List<String> resources) {
     return snapshots.values().stream()
-        .filter(snapshot -> resources.contains(snapshot.resource()))
+        .filter(snapshot -> resources.isEmpty() || resources.contains(snapshot.resource()))
         .map(LinstorSnapshots::json)
         .toList();
   }
@@ -77,18 +87,24 @@ final class LinstorSnapshots {
     return snapshots.remove(key(resource, name)) != null;
   }
 
+  /** A lost node takes its snapshots along, and a new replica gets none. */
+  synchronized void discardOn(String node) {
+    snapshots.replaceAll((_, snapshot) -> snapshot.without(node));
+    snapshots.values().removeIf(snapshot -> snapshot.nodes().isEmpty());
+  }
+
   private static ObjectNode json(Snapshot snapshot) {
     ObjectNode json = JSON.objectNode().put("name", snapshot.name());
     json.put("resource_name", snapshot.resource());
     snapshot.nodes().forEach(json.putArray("nodes")::add);
     ArrayNode copies = json.putArray("snapshots");
     for (String node : snapshot.nodes()) {
-      copies
-          .addObject()
-          .put("node_name", node)
-          .put("create_timestamp", snapshot.at().toEpochMilli());
+      ObjectNode copy = copies.addObject().put("node_name", node);
+      if (!snapshot.flags().isEmpty()) {
+        copy.put("create_timestamp", snapshot.at().toEpochMilli());
+      }
     }
-    json.putArray("flags").add(snapshot.successful() ? "SUCCESSFUL" : "FAILED_DEPLOYMENT");
+    snapshot.flags().forEach(flag -> json.withArray("flags").add(flag));
     ArrayNode volumes = json.putArray("volume_definitions");
     for (int number = 0; number < snapshot.kib().size(); number++) {
       volumes.addObject().put("volume_number", number).put("size_kib", snapshot.kib().get(number));
@@ -130,6 +146,7 @@ final class LinstorSnapshots {
       }
     }
     boolean fails = resyncs || now == InjectedFault.REFUSED_BY_A_NODE;
+    boolean isInterrupted = now == InjectedFault.RESTARTS_HALFWAY;
     // Read before the lock is taken, because the definitions call this class under their own.
     Map<String, JsonNode> properties = new HashMap<>();
     resources.forEach(resource -> properties.put(resource, propertiesOf.apply(resource)));
@@ -146,11 +163,14 @@ final class LinstorSnapshots {
                 name,
                 resource,
                 nodesOf(request),
-                !fails,
+                isInterrupted ? List.of() : List.of(fails ? "FAILED_DEPLOYMENT" : "SUCCESSFUL"),
                 drbd.resources().sizesKib(resource),
                 Instant.now(),
                 Objects.requireNonNull(properties.get(resource))));
       }
+    }
+    if (isInterrupted) {
+      return LOST;
     }
     (fails ? resources.subList(0, 1) : resources).forEach(resource -> suspend(resource, false));
     if (resyncs) {

@@ -29,14 +29,17 @@ import java.util.concurrent.ScheduledExecutorService;
  * Simulates KubeVirt's snapshot controller, with the CSI snapshot controller and LINSTOR's CSI
  * driver behind it. As in KubeVirt, the VM is locked and its guest frozen meanwhile, the disks are
  * taken one after another, and a disk without a VolumeSnapshotClass is left out of a snapshot that
- * still succeeds. The snapshot of a consistency group fails, and stays in LINSTOR. It creates no
- * VolumeSnapshots, and does not repeat a call that LINSTOR has refused.
+ * still succeeds. The snapshot of a consistency group fails, and stays in LINSTOR. Nothing begins
+ * while one of the VM's PVCs is not bound. It creates no VolumeSnapshots, and does not repeat a
+ * call that LINSTOR has refused.
  */
 final class VmSnapshotPlayer implements AutoCloseable {
 
   private static final String FINALIZER = "snapshot.kubevirt.io/vmsnapshot-protection";
   private static final String API = "/apis/snapshot.kubevirt.io/v1beta1/namespaces/";
   private static final String CLASSES = "/apis/snapshot.storage.k8s.io/v1/volumesnapshotclasses";
+
+  private static final String CONTENT = "vmsnapshot-content-";
 
   private record Saved(String volume, String resource) {}
 
@@ -138,11 +141,40 @@ final class VmSnapshotPlayer implements AutoCloseable {
       return false;
     }
     if (!attempts.containsKey(uid)) {
+      if (!hasBoundVolumes(vm)) {
+        return false;
+      }
       report(vmPath, Map.of("snapshotInProgress", id.name()));
       freeze(vm, true);
       attempts.put(uid, begin(snapshot, vm));
+      report(path, Map.of("virtualMachineSnapshotContentName", CONTENT + uid));
     }
     return finish(path, Objects.requireNonNull(attempts.get(uid)));
+  }
+
+  private boolean hasBoundVolumes(JsonNode vm) {
+    return vm.at("/spec/template/spec/volumes")
+        .valueStream()
+        .map(DefinitionCopy::claimOf)
+        .filter(claim -> !claim.isEmpty())
+        .allMatch(
+            claim ->
+                view.claims
+                    .get(vm.at("/metadata/namespace").asText(), claim)
+                    .filter(pvc -> pvc.getMetadata().getDeletionTimestamp() == null)
+                    .filter(
+                        pvc ->
+                            pvc.getStatus() != null && "Bound".equals(pvc.getStatus().getPhase()))
+                    .isPresent());
+  }
+
+  private static List<String> indications(GenericKubernetesResource vmi) {
+    if (!KubeVirt.has(vmi, "AgentConnected")) {
+      return List.of("NoGuestAgent", "Online");
+    }
+    return vmi.getMetadata().getAnnotations().containsKey(WorkloadPlayers.THAWS_EARLY)
+        ? List.of("GuestAgent", "Online", "QuiesceTimeout")
+        : List.of("GuestAgent", "Online");
   }
 
   /** Only a guest with an agent is frozen. */
@@ -165,7 +197,7 @@ final class VmSnapshotPlayer implements AutoCloseable {
         read(CLASSES).path("items").findValuesAsText("driver").contains(Disk.LINSTOR);
     List<Saved> disks = new ArrayList<>();
     List<String> excluded = new ArrayList<>();
-    ObjectNode content = object(ResourceKind.VM_SNAPSHOT_CONTENT, "vmsnapshot-content-" + uid);
+    ObjectNode content = object(ResourceKind.VM_SNAPSHOT_CONTENT, CONTENT + uid);
     content.withObject("/spec/source/virtualMachine/metadata").set("name", vm.at("/metadata/name"));
     content
         .withArray("/metadata/ownerReferences")
@@ -201,11 +233,7 @@ final class VmSnapshotPlayer implements AutoCloseable {
         excluded,
         view.vmis
             .get(namespace, vm.at("/metadata/name").asText())
-            .map(
-                vmi ->
-                    List.of(
-                        KubeVirt.has(vmi, "AgentConnected") ? "GuestAgent" : "NoGuestAgent",
-                        "Online"))
+            .map(VmSnapshotPlayer::indications)
             .orElse(List.of()),
         CompletableFuture.supplyAsync(() -> take(uid, disks), Thread::startVirtualThread));
   }
@@ -251,7 +279,10 @@ final class VmSnapshotPlayer implements AutoCloseable {
     return error.isEmpty();
   }
 
-  /** The VM is unlocked at once, while the CSI driver has to finish its call first. */
+  /**
+   * The VM is unlocked at once, while the CSI driver has to finish its call first. It never learns
+   * the handle of an interrupted snapshot, so that one stays.
+   */
   private void discard(String uid) {
     Attempt attempt = attempts.remove(uid);
     if (attempt != null) {
@@ -263,6 +294,7 @@ final class VmSnapshotPlayer implements AutoCloseable {
                       attempt.disks().stream()
                           .map(Saved::resource)
                           .filter(resource -> !linstor.hasSeveralVolumes(resource))
+                          .filter(resource -> !linstor.isInterrupted(resource, "snapshot-" + uid))
                           .forEach(
                               resource -> linstor.deleteSnapshot(resource, "snapshot-" + uid)));
     }

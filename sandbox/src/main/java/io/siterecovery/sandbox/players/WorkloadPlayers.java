@@ -37,6 +37,9 @@ public final class WorkloadPlayers implements AutoCloseable {
   /** VMI annotation that gives its guest a working guest agent. */
   public static final String AGENT = "sandbox.siterecovery.trilio.io/guest-agent";
 
+  /** VMI annotation: its guest ends a freeze before a snapshot is done, as Windows does. */
+  public static final String THAWS_EARLY = "sandbox.siterecovery.trilio.io/thaws-early";
+
   /** On a DataVolume: while it is {@code held} or {@code failing}, CDI does not finish. */
   public static final String POPULATION = "sandbox.siterecovery.trilio.io/population";
 
