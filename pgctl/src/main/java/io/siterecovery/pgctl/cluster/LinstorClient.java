@@ -187,16 +187,24 @@ public final class LinstorClient {
     check(api.create(path(resource) + "/resources", request));
   }
 
+  public List<Snapshot> snapshots() {
+    return snapshotsIn(api.get(base + "/view/snapshots"));
+  }
+
   public List<Snapshot> snapshots(String resource) {
-    return view("snapshots", resource)
-        .valueStream()
-        .filter(snapshot -> snapshot.path("resource_name").asText().equals(resource))
+    return snapshotsIn(view("snapshots", resource)).stream()
+        .filter(snapshot -> snapshot.resource().equals(resource))
+        .toList();
+  }
+
+  private static List<Snapshot> snapshotsIn(JsonNode view) {
+    return view.valueStream()
         .filter(snapshot -> texts(snapshot.path("flags")).contains("SUCCESSFUL"))
         .filter(snapshot -> !texts(snapshot.path("flags")).contains("DELETE"))
         .map(
             snapshot ->
                 new Snapshot(
-                    resource,
+                    snapshot.path("resource_name").asText(),
                     snapshot.path("name").asText(),
                     Instant.ofEpochMilli(snapshot.at("/snapshots/0/create_timestamp").asLong()),
                     texts(snapshot.path("nodes")),

@@ -47,7 +47,7 @@ final class RebuildReplicasCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept-loss",
-      description = "Like --yes, even if an old node has the last copy of a volume.")
+      description = "Like --yes, even if an old node has the last copy of a volume or snapshot.")
   private boolean acceptLoss;
 
   @Option(
@@ -139,7 +139,9 @@ final class RebuildReplicasCommand implements Callable<Integer> {
         () -> {
           LinstorClient linstor = repair.linstor();
           Function<String, Set<String>> sameSite = repair.sameSite();
-          ReplicaChanges changes = ReplicaChanges.of(commands, linstor.replicas(), sameSite);
+          ReplicaChanges changes =
+              ReplicaChanges.of(commands, linstor.replicas(), sameSite)
+                  .discarding(linstor.snapshots());
           if (changes.isEmpty()) {
             clusters.terminal().success("LINSTOR already has the replicas");
             return true;
@@ -153,7 +155,7 @@ final class RebuildReplicasCommand implements Callable<Integer> {
 
   private boolean isConfirmed(ReplicaChanges changes) {
     Terminal terminal = clusters.terminal();
-    boolean lossless = changes.lastCopies().isEmpty();
+    boolean lossless = changes.isLossless();
     if (acceptLoss || (yes && lossless)) {
       return true;
     }

@@ -4,6 +4,7 @@ import io.siterecovery.model.ManualCommand;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.LinstorClient.Pool;
 import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
+import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,9 +25,17 @@ import org.jspecify.annotations.Nullable;
  * it is compared with LINSTOR's own state. Pure.
  *
  * @param replicas all that LINSTOR has, also those of other deployments
+ * @param snapshots those on the lost nodes. New replicas do not get them
  */
 public record ReplicaChanges(
-    List<String> lostNodes, List<Creation> creations, List<Replica> replicas) {
+    List<String> lostNodes,
+    List<Creation> creations,
+    List<Replica> replicas,
+    List<Snapshot> snapshots) {
+
+  private ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Replica> replicas) {
+    this(lostNodes, creations, replicas, List.of());
+  }
 
   public record Creation(String node, String resource, @Nullable String pool) {
 
@@ -154,6 +163,26 @@ public record ReplicaChanges(
       placed.put(wanted, best.map(pool -> new Creation(pool.node(), wanted.resource, pool.name())));
     }
     return placed;
+  }
+
+  /**
+   * @param all the snapshots that LINSTOR has
+   */
+  public ReplicaChanges discarding(List<Snapshot> all) {
+    return new ReplicaChanges(
+        lostNodes,
+        creations,
+        replicas,
+        all.stream().filter(one -> one.nodes().stream().anyMatch(lostNodes::contains)).toList());
+  }
+
+  /** The snapshots that no other node has. */
+  List<Snapshot> lastSnapshots() {
+    return snapshots.stream().filter(one -> lostNodes.containsAll(one.nodes())).toList();
+  }
+
+  public boolean isLossless() {
+    return lastCopies().isEmpty() && lastSnapshots().isEmpty();
   }
 
   public boolean isEmpty() {

@@ -101,6 +101,36 @@ public final class ReplicaRepair {
           "These volumes have no up-to-date replica on another node, so their data is given up: "
               + String.join(", ", changes.lastCopies()));
     }
+    printSnapshots(changes);
+  }
+
+  private void printSnapshots(ReplicaChanges changes) {
+    List<LinstorClient.Snapshot> last = changes.lastSnapshots();
+    List<LinstorClient.Snapshot> others =
+        changes.snapshots().stream().filter(one -> !last.contains(one)).toList();
+    if (!others.isEmpty()) {
+      clusters
+          .terminal()
+          .warning(
+              "The new replicas get no snapshots, so only the other nodes keep %s. Groups with a schedule take a new snapshot after the sync"
+                  .formatted(described(others)));
+    }
+    if (!last.isEmpty()) {
+      clusters.terminal().warning("This gives up the last copy of %s".formatted(described(last)));
+    }
+  }
+
+  private static String described(List<LinstorClient.Snapshot> snapshots) {
+    return "%s of %s"
+        .formatted(
+            UserText.count(snapshots.size(), "snapshot"),
+            UserText.names(
+                snapshots.stream()
+                    .map(LinstorClient.Snapshot::resource)
+                    .distinct()
+                    .sorted()
+                    .toList(),
+                resource -> resource));
   }
 
   /**

@@ -55,7 +55,8 @@ final class ReplaceNodeCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept-loss",
-      description = "With --force: go on even if the node has the last copy of a volume.")
+      description =
+          "With --force: go on even if the node has the last copy of a volume or snapshot.")
   private boolean acceptLoss;
 
   @Mixin private final Connection clusters = new Connection();
@@ -89,10 +90,11 @@ final class ReplaceNodeCommand implements Callable<Integer> {
         repair.explained(
             () ->
                 ReplicaChanges.replacing(
-                    name,
-                    site,
-                    protectedResources(overview, node.site()),
-                    repair.linstor().replicas()));
+                        name,
+                        site,
+                        protectedResources(overview, node.site()),
+                        repair.linstor().replicas())
+                    .discarding(repair.linstor().snapshots()));
     if (changes.isEmpty() && reported.isEmpty()) {
       terminal.success(
           "Nothing to do: LINSTOR has no replicas on %s, and %s lacks none"
@@ -103,7 +105,7 @@ final class ReplaceNodeCommand implements Callable<Integer> {
     if (dryRun) {
       return 0;
     }
-    boolean lossless = changes.lastCopies().isEmpty();
+    boolean lossless = changes.isLossless();
     if (!(force && (lossless || acceptLoss))
         && !DeadNode.isConfirmed(
             terminal,

@@ -40,6 +40,8 @@ class RebuildReplicasCommandTest {
   private final ArrayNode replicas = JsonNodeFactory.instance.arrayNode();
   private final List<String> changes = new CopyOnWriteArrayList<>();
 
+  private volatile String snapshots = "[]";
+
   /** The status of n1 in each further response. The last one stays. */
   private final Deque<String> node = new ConcurrentLinkedDeque<>(List.of("ONLINE"));
 
@@ -69,6 +71,21 @@ class RebuildReplicasCommandTest {
     assertThat(rebuild("--yes")).isZero();
     assertThat(changes).containsExactly(LOSE, create("a"), create("b"));
     assertThat(node).containsExactly("ONLINE");
+  }
+
+  @Test
+  void names_the_snapshots_that_go_and_keeps_a_last_copy_unless_its_loss_is_accepted()
+      throws Exception {
+    snapshots =
+        """
+        [{'resource_name':'a','name':'s','flags':['SUCCESSFUL'],'nodes':['n1','n2']},
+         {'resource_name':'b','name':'s','flags':['SUCCESSFUL'],'nodes':['n1']},
+         {'resource_name':'c','name':'s','flags':['SUCCESSFUL'],'nodes':['n2']}]""";
+    assertThat(rebuild("--yes")).isOne();
+    assertThat(clusters.printed().replaceAll("\\s+", " "))
+        .contains("other nodes keep 1 snapshot of a.", "last copy of 1 snapshot of b");
+    assertThat(changes).isEmpty();
+    assertThat(rebuild("--accept-loss")).isZero();
   }
 
   @Test
@@ -211,6 +228,7 @@ class RebuildReplicasCommandTest {
     String path = exchange.getRequestURI().getPath().replaceFirst(".*/v1/", "");
     String body =
         switch (path) {
+          case "view/snapshots" -> snapshots;
           case "view/resources" -> replicas.toString();
           case "view/storage-pools" -> "[{'node_name':'n1','storage_pool_name':'thin'}]";
           case "nodes" ->
