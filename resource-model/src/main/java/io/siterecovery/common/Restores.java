@@ -1,5 +1,6 @@
 package io.siterecovery.common;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import java.util.Collection;
@@ -27,6 +28,21 @@ public final class Restores {
    * of its PersistentVolume, which tenants cannot write.
    */
   public static final String RESTORED_FROM = ApiGroups.PREFIX + "restored-from";
+
+  /**
+   * A property of a resource that has replaced others: {@code <namespace>/<vm>:<resource>,…}. It
+   * names its VM because a clone inherits it.
+   */
+  public static final String PREDECESSORS = "Aux/siterecovery/predecessors";
+
+  /** The resources whose snapshots a VM's disk can also go back to. */
+  public static List<String> predecessors(JsonNode properties, String namespace, String vm) {
+    String key = namespace + "/" + vm + ":";
+    String recorded = properties.path(PREDECESSORS).asText();
+    return recorded.startsWith(key)
+        ? List.of(recorded.substring(key.length()).split(",", -1))
+        : List.of();
+  }
 
   /** Makes a volume in a VM's spec use another PVC. */
   public static void usePvc(ObjectNode volume, String claim) {

@@ -16,10 +16,12 @@ import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ServiceAnswer;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -48,15 +50,18 @@ public final class LinstorApi {
   /**
    * A snapshot of one resource.
    *
-   * @param flags empty while it is being taken
+   * @param flags empty while it is being taken, and for ever if that was interrupted
    * @param sizesKib by number of the volume
+   * @param members as in {@link #members}
    */
   public record Snapshot(
       String name,
       String resource,
       Set<String> nodes,
       Set<String> flags,
-      Map<Integer, Long> sizesKib) {
+      Map<Integer, Long> sizesKib,
+      Map<Integer, String> members,
+      Optional<Instant> at) {
 
     public boolean isSuccessful() {
       return flags.contains("SUCCESSFUL");
@@ -195,7 +200,26 @@ public final class LinstorApi {
         snapshot.path("resource_name").asText(),
         texts(snapshot.path("nodes")),
         texts(snapshot.path("flags")),
-        sizes);
+        sizes,
+        members(snapshot.path("volume_definitions"), "volume_definition_props"),
+        Optional.of(snapshot.at("/snapshots/0/create_timestamp"))
+            .filter(JsonNode::isNumber)
+            .map(millis -> Instant.ofEpochMilli(millis.asLong())));
+  }
+
+  /** By number, what identifies each volume of a consistency group; empty for other volumes. */
+  public Map<Integer, String> members(String resource) {
+    return members(readIfThere(DEFINITIONS + resource + "/volume-definitions"), "props");
+  }
+
+  private static Map<Integer, String> members(JsonNode volumes, String properties) {
+    Map<Integer, String> members = new TreeMap<>();
+    for (JsonNode volume : volumes) {
+      members.put(
+          volume.path("volume_number").asInt(),
+          volume.path(properties).path("Aux/csi-volume-name").asText());
+    }
+    return members;
   }
 
   /**
@@ -244,6 +268,13 @@ public final class LinstorApi {
   /** Those of a resource definition; a missing node if it does not exist. */
   public JsonNode properties(String resource) {
     return readIfThere(DEFINITIONS + resource).path("props");
+  }
+
+  /** The same for several resources, by their names. */
+  public Map<String, JsonNode> properties(Collection<String> resources) {
+    return read("/v1/resource-definitions" + selecting("resource_definitions", resources))
+        .valueStream()
+        .collect(Collectors.toMap(one -> one.path("name").asText(), one -> one.path("props")));
   }
 
   public void clearProperty(String resource, String key) {
@@ -336,7 +367,13 @@ public final class LinstorApi {
   }
 
   private static String selecting(Collection<String> resources) {
-    return resources.stream().collect(Collectors.joining("&resources=", "?resources=", ""));
+    return selecting("resources", resources);
+  }
+
+  private static String selecting(String parameter, Collection<String> names) {
+    return names.stream()
+        .map(name -> parameter + "=" + name)
+        .collect(Collectors.joining("&", "?", ""));
   }
 
   private JsonNode read(String path) {

@@ -9,8 +9,10 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.snapshot.Schedule;
+import io.siterecovery.failover.core.snapshot.SnapshotManifests.Request;
 import io.siterecovery.failover.core.snapshot.SnapshotPolicy;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -20,14 +22,18 @@ import io.siterecovery.model.UserText;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.Urgency;
 import io.siterecovery.platform.linstor.LinstorRefusal;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Carries out {@code spec.snapshots}. A deployment takes one snapshot at a time, because writes
@@ -46,6 +52,7 @@ public final class ScheduledSnapshots implements Capability {
   private final GroupViews views;
   private final SnapshotStore store;
   private final LinstorRoute route;
+  private final SnapshotInventories inventories;
   private final ReconcileQueue<GroupId> queue;
 
   /** The first group has the turn. */
@@ -60,6 +67,7 @@ public final class ScheduledSnapshots implements Capability {
     this.views = services.views();
     this.store = new SnapshotStore(services);
     this.route = LinstorRoute.of(services.ports());
+    this.inventories = new SnapshotInventories(services.view(), route);
     this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
   }
 
@@ -86,6 +94,7 @@ public final class ScheduledSnapshots implements Capability {
       leaveLine(group);
       notBefore.remove(group);
       store.forget(group);
+      inventories.forget(group);
       return Optional.empty();
     }
     if (!isTaking(group) && isResting(group)) {
@@ -95,12 +104,19 @@ public final class ScheduledSnapshots implements Capability {
       return Optional.of(step(group, schedule.get()));
     } catch (KubernetesFailure | LinstorRefusal failure) {
       rest(group);
-      boolean isForbidden = Fallbacks.isForbidden(failure);
-      return Optional.of(
-          waitFor(
-              group,
-              failure.getMessage() + (isForbidden ? ". Apply the current roles in deploy/" : "")));
+      return Optional.of(waitFor(group, explained(failure)));
     }
+  }
+
+  /** A quota and an admission policy refuse with the same code as a missing role. */
+  private static String explained(RuntimeException failure) {
+    String message = String.valueOf(failure.getMessage());
+    if (Fallbacks.isForbidden(failure) && message.contains("exceeded quota")) {
+      return message + ". Raise the quota to keep + 2 snapshots for each VM, or lower keep";
+    }
+    return Fallbacks.isForbidden(failure) && message.matches(".* cannot \\w+ resource .*")
+        ? message + ". Apply the current roles in deploy/"
+        : message;
   }
 
   private Optional<Schedule> schedule(GroupId group) {
@@ -119,52 +135,106 @@ public final class ScheduledSnapshots implements Capability {
     views.sites().stream()
         .filter(views::known)
         .forEach(site -> store.refresh(observe(group), site));
-    policy(group, schedule)
-        .abandoned()
-        .forEach(one -> store.delete(group, one, DeletionReason.SNAPSHOT_ABANDONED));
+    Map<String, String> obstacles = new HashMap<>();
+    delete(
+        group, policy(group, schedule).abandoned(), DeletionReason.SNAPSHOT_ABANDONED, obstacles);
     if (isTaking(group)) {
       return runtime.now().plus(POLL_INTERVAL);
     }
     if (wasTaking) {
       leaveLine(group);
     }
-    SnapshotPolicy policy = policy(group, schedule);
-    policy.surplus().forEach(one -> store.delete(group, one, DeletionReason.SNAPSHOT_EXPIRED));
-    if (policy.due().isEmpty()) {
+    if (!views.isInOperation(group)) {
+      expire(group, schedule, obstacles);
+    }
+    if (policy(group, schedule).due().isEmpty()) {
+      store.setVmObstacles(group, obstacles);
       leaveLine(group);
-      Instant latest = runtime.now().plus(SnapshotStore.LIST_INTERVAL).plus(POLL_INTERVAL);
-      return schedule.times().next(runtime.now()).filter(latest::isAfter).orElse(latest);
+      Instant now = runtime.now();
+      return Stream.of(
+              Optional.of(now.plus(SnapshotStore.LIST_INTERVAL).plus(POLL_INTERVAL)),
+              schedule.times().next(now),
+              inventories.next(group).map(at -> at.plus(POLL_INTERVAL)).filter(now::isBefore))
+          .flatMap(Optional::stream)
+          .min(Comparator.naturalOrder())
+          .orElseThrow();
     }
     Optional<String> holdup = holdup(group, schedule);
     if (holdup.isPresent()) {
       return waitFor(group, holdup.get());
     }
     line.add(group);
-    return line.getFirst().equals(group) ? takeOne(group, schedule) : runtime.now().plus(RECHECK);
+    return line.getFirst().equals(group)
+        ? takeOne(group, schedule, obstacles)
+        : runtime.now().plus(RECHECK);
   }
 
-  /** A VM that has to wait does not hold up the others. */
-  private Instant takeOne(GroupId group, Schedule schedule) {
+  /** What stays is decided on a reading of LINSTOR from just before. */
+  private void expire(GroupId group, Schedule schedule, Map<String, String> obstacles) {
+    if (policy(group, schedule).surplus().isEmpty()) {
+      inventories.refresh(observe(group));
+    } else {
+      inventories.read(observe(group));
+    }
+    delete(group, policy(group, schedule).surplus(), DeletionReason.SNAPSHOT_EXPIRED, obstacles);
+  }
+
+  /** A VM whose old snapshots cannot be deleted gets no new ones, which would fill the pool. */
+  private void delete(
+      GroupId group, List<Snapshot> all, DeletionReason reason, Map<String, String> obstacles) {
+    for (Snapshot one : all) {
+      refusal(
+              () -> {
+                store.delete(group, one, reason);
+                return Optional.empty();
+              })
+          .ifPresent(
+              why -> {
+                rest(group);
+                obstacles.putIfAbsent(
+                    one.vm(), "%s cannot be deleted: %s".formatted(one.name(), why));
+              });
+    }
+  }
+
+  /** A VM that has to wait, or is refused, does not hold up the others. */
+  private Instant takeOne(GroupId group, Schedule schedule, Map<String, String> obstacles) {
     SnapshotPolicy policy = policy(group, schedule);
-    Optional<String> first = Optional.empty();
-    for (Member vm : policy.due()) {
+    for (Request request : policy.due()) {
+      Member vm = request.vm();
       Optional<String> holdup =
-          policy
-              .holdup(vm)
-              .or(() -> askLinstor(group, policy.resources(vm)))
+          Optional.ofNullable(obstacles.get(vm.name()))
+              .or(() -> policy.holdup(vm))
+              .or(() -> refusal(() -> askLinstor(group, policy.resources(vm))))
               // A failover or a test may have begun during those calls.
               .or(() -> holdup(group, schedule))
-              .or(
-                  () ->
-                      store.request(observe(group), vm, schedule.latest(policy.observed().now())));
+              .or(() -> refusal(() -> store.request(observe(group), request)));
       if (holdup.isEmpty()) {
-        store.setObstacle(group, Optional.empty());
+        store.setVmObstacles(group, obstacles);
         notBefore.remove(group);
         return runtime.now().plus(POLL_INTERVAL);
       }
-      first = first.or(() -> holdup);
+      obstacles.put(vm.name(), UserText.line(holdup.get()));
     }
-    return waitFor(group, first.orElse("no VM is due"));
+    store.setVmObstacles(group, obstacles);
+    leaveLine(group);
+    return runtime.now().plus(RECHECK);
+  }
+
+  /**
+   * Returns a refusal, which may concern only one VM. A call without a response ends the group's
+   * turn instead: the next would wait as long, and a snapshot may have begun.
+   */
+  private static Optional<String> refusal(Supplier<Optional<String>> call) {
+    try {
+      return call.get();
+    } catch (KubernetesFailure | LinstorRefusal failure) {
+      if (failure instanceof KubernetesFailure f
+          && (f.code() == 0 || f.code() == HttpURLConnection.HTTP_GATEWAY_TIMEOUT)) {
+        throw failure;
+      }
+      return Optional.of(explained(failure));
+    }
   }
 
   private Optional<String> holdup(GroupId group, Schedule schedule) {
@@ -188,7 +258,8 @@ public final class ScheduledSnapshots implements Capability {
 
   private Optional<String> askLinstor(GroupId group, List<String> resources) {
     rest(group);
-    return SnapshotPolicy.holdup(new LinstorApi(route).inspect(resources));
+    return SnapshotPolicy.holdup(
+        new LinstorApi(route).inspect(resources).withoutInterrupted(observe(group)));
   }
 
   private void rest(GroupId group) {

@@ -18,6 +18,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.snapshot.ConsistencyGroup;
 import io.siterecovery.failover.core.snapshot.SnapshotManifests;
+import io.siterecovery.failover.core.snapshot.SnapshotManifests.Request;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
@@ -50,6 +51,9 @@ final class SnapshotStore {
   private final TenantView view;
   private final Map<Listing, Instant> listedAt = new HashMap<>();
 
+  /** The members at the last listing. A VM that joins may bring snapshots along. */
+  private final Map<GroupId, List<String>> members = new HashMap<>();
+
   SnapshotStore(DeploymentServices services) {
     this.services = services;
     this.view = services.view();
@@ -59,14 +63,25 @@ final class SnapshotStore {
   void refresh(GroupObservation observed, ClusterId site) {
     GroupId group = observed.group();
     Instant now = services.runtime().now();
+    List<String> vms =
+        observed.sites().stream()
+            .flatMap(one -> one.members().stream())
+            .filter(vm -> vm.vm().isPresent() && vm.takenBy().isEmpty())
+            .map(Member::name)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!vms.equals(members.put(group, vms))) {
+      listedAt.keySet().removeIf(listing -> listing.group().equals(group));
+    }
     Listing listing = new Listing(group, site);
     if (listedAt.getOrDefault(listing, Instant.MIN).plus(LIST_INTERVAL).isBefore(now)) {
-      List<Snapshot> listed = new ArrayList<>(list(group, site, ResourceKind.VM_SNAPSHOT));
+      List<Snapshot> listed = new ArrayList<>(list(group, vms, site, ResourceKind.VM_SNAPSHOT));
       if (observed.sites().stream()
           .flatMap(one -> one.members().stream())
           .anyMatch(vm -> ConsistencyGroup.isUsedBy(observed, vm))) {
         SnapshotClasses.forGroups(api(site), DRIVER)
-            .ifPresent(support -> listed.addAll(list(group, site, kind(support))));
+            .ifPresent(support -> listed.addAll(list(group, vms, site, kind(support))));
       }
       listedAt.put(listing, now);
       update(group, all -> all.with(site, listed));
@@ -82,19 +97,32 @@ final class SnapshotStore {
     }
   }
 
-  private List<Snapshot> list(GroupId group, ClusterId site, ResourceKind kind) {
-    return await(api(site).list(kind, group.namespace(), SnapshotManifests.selector(group)))
-        .stream()
-        .flatMap(object -> read(site, kind, object).stream())
-        .toList();
+  private List<Snapshot> list(GroupId group, List<String> vms, ClusterId site, ResourceKind kind) {
+    List<Snapshot> all = new ArrayList<>();
+    for (String selector : SnapshotManifests.selectors(group, vms)) {
+      await(api(site).list(kind, group.namespace(), selector))
+          .forEach(object -> read(site, kind, object).ifPresent(all::add));
+    }
+    return all;
   }
 
   /** Why the active site cannot take this VM's snapshot; empty once it is requested. */
-  Optional<String> request(GroupObservation observed, Member vm, Instant due) {
+  Optional<String> request(GroupObservation observed, Request request) {
     GroupId group = observed.group();
     ClusterId site = observed.activeSite().orElseThrow();
+    Member vm = request.vm();
     if (!ConsistencyGroup.isUsedBy(observed, vm)) {
-      create(group, site, ResourceKind.VM_SNAPSHOT, SnapshotManifests.of(group, vm, due));
+      GenericKubernetesResource object =
+          await(api(site).get(ResourceKind.VIRTUAL_MACHINE, group.namespace(), vm.name()))
+              .orElse(null);
+      if (object == null) {
+        return Optional.of("VM %s does not exist on %s".formatted(vm.name(), site));
+      }
+      create(
+          group,
+          site,
+          ResourceKind.VM_SNAPSHOT,
+          SnapshotManifests.of(group, request, KubernetesJson.tree(object)));
       return Optional.empty();
     }
     GroupSupport support = SnapshotClasses.forGroups(api(site), DRIVER).orElse(null);
@@ -108,7 +136,7 @@ final class SnapshotStore {
         site,
         kind(support),
         SnapshotManifests.ofConsistencyGroup(
-            kind(support), support.snapshotClass(), group, vm, due));
+            kind(support), support.snapshotClass(), group, request));
     return Optional.empty();
   }
 
@@ -152,7 +180,12 @@ final class SnapshotStore {
     update(group, all -> all.withObstacle(why));
   }
 
+  void setVmObstacles(GroupId group, Map<String, String> why) {
+    update(group, all -> all.withObstacle(Optional.empty()).withVmObstacles(why));
+  }
+
   void forget(GroupId group) {
+    members.remove(group);
     listedAt.keySet().removeIf(listing -> listing.group().equals(group));
     view.applySnapshots(group, SnapshotObservation.NONE);
   }

@@ -150,7 +150,7 @@ final class LinstorDisks implements TestDisks {
             disks.stream().map(d -> d.boundBy(active, test.group().namespace())).toList(),
             view.list(site.cluster().name(), ResourceKind.NODE, "").keySet(),
             test.group().namespace(),
-            linstor.inspect(resources),
+            linstor.inspect(resources).withoutInterrupted(test.observed()),
             copySpace());
     if (!verdict.refusals().isEmpty()) {
       faults.add("no snapshot was requested: " + String.join("; ", verdict.refusals()));

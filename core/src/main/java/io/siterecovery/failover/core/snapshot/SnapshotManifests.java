@@ -16,6 +16,7 @@ import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
+import io.siterecovery.model.definition.DefinitionCopy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -23,6 +24,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * Writes and reads the VirtualMachineSnapshots of a schedule, and the VolumeGroupSnapshots for VMs
@@ -41,27 +45,58 @@ public final class SnapshotManifests {
 
   private static final String GROUP = ApiGroups.PREFIX + "snapshot-of";
 
-  /** KubeVirt lists a disk that it could not save in the same way as a cloud-init volume. */
+  /**
+   * The names of the volumes that must be saved. KubeVirt lists a disk that it could not save in
+   * the same way as a cloud-init volume, and a saved CD-ROM in the same way as a disk.
+   */
+  private static final String VOLUMES = ApiGroups.PREFIX + "volumes";
+
+  /** Their number, which is all that the snapshots of earlier releases have. */
   private static final String DISKS = ApiGroups.PREFIX + "disks";
 
+  /** An annotation with the VM's name, and a label with as much of it as fits. */
   private static final String VM = ApiGroups.PREFIX + "virtual-machine";
 
+  private static final String LAYOUT = ApiGroups.PREFIX + "stand-in-for-layout";
+
+  private static final int VMS_PER_SELECTOR = 50;
   private static final int MAX_LABEL = 63;
   private static final int MAX_PROBLEM = 300;
 
-  /** Selects the snapshots of a group in its namespace. */
-  public static String selector(GroupId group) {
-    return GROUP + "=" + label(group);
+  /**
+   * A snapshot to take.
+   *
+   * @param layout as in {@link Snapshot}
+   */
+  public record Request(Member vm, Instant due, String layout) {}
+
+  /** Select the snapshots of a group in its namespace, and those that its VMs had in others. */
+  public static List<String> selectors(GroupId group, List<String> vms) {
+    return Stream.concat(
+            Stream.of(GROUP + "=" + label(group)),
+            vms.stream()
+                .map(SnapshotManifests::shortened)
+                .gather(Gatherers.windowFixed(VMS_PER_SELECTOR))
+                .map(
+                    some ->
+                        "%s,%1$s!=%s,%s in (%s)"
+                            .formatted(GROUP, label(group), VM, String.join(",", some))))
+        .toList();
   }
 
   /** The same VM and time give the same name, so that two instances create only one snapshot. */
-  private static ObjectNode object(ResourceKind kind, GroupId group, Member vm, Instant due) {
+  private static ObjectNode object(ResourceKind kind, GroupId group, Request request) {
+    String vm = request.vm().name();
     ObjectNode snapshot = JsonNodeFactory.instance.objectNode();
     snapshot.put("apiVersion", kind.apiVersion()).put("kind", kind.kind());
     ObjectNode metadata = snapshot.putObject("metadata");
-    metadata.put("name", name(vm.name(), due)).put("namespace", group.namespace());
-    metadata.putObject("labels").put(GROUP, label(group));
-    metadata.putObject("annotations").put(ApiGroups.SCHEDULED_FOR, due.toString());
+    metadata.put("name", name(vm, request.due())).put("namespace", group.namespace());
+    metadata.putObject("labels").put(GROUP, label(group)).put(VM, shortened(vm));
+    ObjectNode annotations = metadata.putObject("annotations");
+    annotations.put(ApiGroups.SCHEDULED_FOR, request.due().toString());
+    if (!request.layout().isEmpty()) {
+      annotations.put(LAYOUT, request.layout());
+    }
     return snapshot;
   }
 
@@ -69,8 +104,9 @@ public final class SnapshotManifests {
    * @param kind VolumeGroupSnapshot, in the version that the site serves
    */
   public static ObjectNode ofConsistencyGroup(
-      ResourceKind kind, String snapshotClass, GroupId group, Member vm, Instant due) {
-    ObjectNode snapshot = object(kind, group, vm, due);
+      ResourceKind kind, String snapshotClass, GroupId group, Request request) {
+    Member vm = request.vm();
+    ObjectNode snapshot = object(kind, group, request);
     snapshot.withObject("/metadata/annotations").put(VM, vm.name());
     ArrayNode values =
         snapshot
@@ -85,9 +121,24 @@ public final class SnapshotManifests {
     return snapshot;
   }
 
-  public static ObjectNode of(GroupId group, Member vm, Instant due) {
-    ObjectNode snapshot = object(ResourceKind.VM_SNAPSHOT, group, vm, due);
-    snapshot.withObject("/metadata/annotations").put(DISKS, String.valueOf(disks(vm).size()));
+  /**
+   * @param object the VirtualMachine, which alone has the names of its volumes
+   */
+  public static ObjectNode of(GroupId group, Request request, JsonNode object) {
+    Member vm = request.vm();
+    List<String> claims = disks(vm);
+    ObjectNode snapshot = object(ResourceKind.VM_SNAPSHOT, group, request);
+    snapshot
+        .withObject("/metadata/annotations")
+        .put(DISKS, String.valueOf(claims.size()))
+        .put(
+            VOLUMES,
+            object
+                .at("/spec/template/spec/volumes")
+                .valueStream()
+                .filter(volume -> claims.contains(DefinitionCopy.claimOf(volume)))
+                .map(volume -> volume.path("name").asText())
+                .collect(Collectors.joining(",")));
     snapshot
         .putObject("spec")
         .put("failureDeadline", DEADLINE.toSeconds() + "s")
@@ -140,8 +191,10 @@ public final class SnapshotManifests {
                     vm,
                     due,
                     result.state(),
+                    requested,
                     time(object.at("/status/creationTime")).orElse(requested),
-                    UserText.line(result.problem(), MAX_PROBLEM)));
+                    UserText.line(result.problem(), MAX_PROBLEM),
+                    metadata.path("annotations").path(LAYOUT).asText()));
   }
 
   private record Result(State state, String problem) {}
@@ -150,16 +203,37 @@ public final class SnapshotManifests {
     JsonNode status = object.path("status");
     String phase = status.path("phase").asText();
     if (phase.equals("Succeeded") && status.path("readyToUse").asBoolean()) {
-      int saved = status.at("/snapshotVolumes/includedVolumes").size();
-      int disks = object.at("/metadata/annotations").path(DISKS).asInt(1);
-      return saved >= disks
-          ? new Result(State.READY, disks > 1 ? whyNotFrozen(status) : "")
-          : new Result(
-              State.EMPTY,
-              "KubeVirt saved %d of %s. Create a VolumeSnapshotClass for LINSTOR at that site"
-                  .formatted(saved, UserText.count(disks, "disk")));
+      return succeeded(object.at("/metadata/annotations"), status);
     }
-    return phase.equals("Failed") || isLate ? failure(status) : new Result(State.TAKING, "");
+    if (!phase.equals("Failed") && !isLate) {
+      return new Result(State.TAKING, "");
+    }
+    // KubeVirt overwrites the condition that said what it was waiting for.
+    return status.has("virtualMachineSnapshotContentName") || status.has("error")
+        ? failure(status)
+        : new Result(
+            State.FAILED,
+            "KubeVirt did not start it. Check that all the VM's PVCs are bound and populated, also those of CD-ROMs, and that no pod uses them while the VM is stopped");
+  }
+
+  private static Result succeeded(JsonNode annotations, JsonNode status) {
+    List<String> saved =
+        status.at("/snapshotVolumes/includedVolumes").valueStream().map(JsonNode::asText).toList();
+    int disks = annotations.path(DISKS).asInt(1);
+    List<String> missing =
+        Stream.of(annotations.path(VOLUMES).asText().split(",", -1))
+            .filter(volume -> !volume.isEmpty() && !saved.contains(volume))
+            .toList();
+    if (missing.isEmpty() && saved.size() >= disks) {
+      return new Result(State.READY, whyNotFrozen(status, disks));
+    }
+    return new Result(
+        State.EMPTY,
+        "KubeVirt saved %d of %s%s. Create a VolumeSnapshotClass for LINSTOR at that site"
+            .formatted(
+                Math.min(saved.size(), disks - missing.size()),
+                UserText.count(disks, "disk"),
+                missing.isEmpty() ? "" : ", and left out " + UserText.names(missing, v -> v)));
   }
 
   /** The snapshot controller never gives up, so a failed one can still become ready. */
@@ -179,18 +253,27 @@ public final class SnapshotManifests {
             : error);
   }
 
-  /** KubeVirt takes the disks one after another, so they match only if the guest wrote nothing. */
-  private static String whyNotFrozen(JsonNode status) {
+  /**
+   * KubeVirt takes the disks one after another, so they match only if the guest wrote nothing. A
+   * single disk needs no agent, but its owner relies on one that is installed.
+   */
+  private static String whyNotFrozen(JsonNode status, int disks) {
     Set<String> indications = new HashSet<>(status.findValuesAsText("indication"));
     status.path("indications").forEach(one -> indications.add(one.asText()));
     if (indications.contains("Paused")) {
       return "";
     }
-    if (indications.contains("NoGuestAgent")) {
-      return "no guest agent froze the file systems. Install the QEMU guest agent";
+    if (indications.contains("QuiesceTimeout")) {
+      return "the freeze ended early (QuiesceTimeout), as it does after 10 seconds on Windows. "
+          + (disks > 1
+              ? "Put the disks into a consistency group"
+              : "Check why LINSTOR took that long");
     }
-    return indications.contains("QuiesceTimeout") || indications.contains("QuiesceFailed")
-        ? "the guest agent did not keep the file systems frozen. Check its log"
+    if (indications.contains("QuiesceFailed")) {
+      return "the guest agent did not keep the file systems frozen (QuiesceFailed). Check its log";
+    }
+    return disks > 1 && indications.contains("NoGuestAgent")
+        ? "no guest agent froze the file systems. Install the QEMU guest agent"
         : "";
   }
 
@@ -203,7 +286,9 @@ public final class SnapshotManifests {
   }
 
   private static String name(String vm, Instant due) {
-    return ScheduledTestPolicy.name(shortened(vm) + "-scheduled", due);
+    long standIn = Math.floorMod(due.getEpochSecond(), 60);
+    return ScheduledTestPolicy.name(shortened(vm) + "-scheduled", due)
+        + (standIn == 0 ? "" : "-" + standIn);
   }
 
   private static String label(GroupId group) {

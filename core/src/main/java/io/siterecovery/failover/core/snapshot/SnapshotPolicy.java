@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.snapshot;
 
+import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.ObservedGroup;
@@ -9,8 +10,11 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
+import io.siterecovery.failover.core.group.model.SnapshotObservation.State;
 import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.replication.Replication.NodeReport;
+import io.siterecovery.failover.core.snapshot.SnapshotManifests.Request;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides which VMs are due for a snapshot, what they have to wait for, and which snapshots go.
@@ -49,50 +54,69 @@ public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int l
   }
 
   /**
-   * Successful snapshots beyond {@code keep}, counted over both sites, and unsuccessful ones that a
-   * successful one has followed. Failures therefore never displace a good snapshot. The snapshots
-   * of a VM that has left the group stay.
+   * The snapshots to delete, counted over both sites. Those of a VM that has left the group stay.
    */
   public List<Snapshot> surplus() {
     if (holdup().isPresent()) {
       return List.of();
     }
-    int keep = Math.min(schedule.keep(), limit);
+    RestorePoints points = new RestorePoints(observed);
     Map<String, List<Snapshot>> byVm = observed.snapshots().byVm();
-    List<Snapshot> surplus = new ArrayList<>();
-    for (Member vm : members()) {
-      int good = 0;
-      int bad = 0;
-      for (Snapshot snapshot : byVm.getOrDefault(vm.name(), List.of())) {
-        boolean goes =
-            switch (snapshot.state()) {
-              case TAKING -> false;
-              case READY -> ++good > keep;
-              case EMPTY, FAILED -> good > 0 || ++bad > keep;
-            };
-        if (goes) {
-          surplus.add(snapshot);
-        }
-      }
-    }
-    return surplus;
+    return members().stream()
+        .flatMap(
+            vm ->
+                points.of(vm.name(), List.of()).stream()
+                    .map(own -> new Retention(Math.min(schedule.keep(), limit), limit, own))
+                    .flatMap(
+                        rule -> rule.surplus(byVm.getOrDefault(vm.name(), List.of())).stream()))
+        .toList();
   }
 
   /**
-   * The VMs that have had no attempt for the latest scheduled time, while its window is open. A
-   * VM's first snapshot does not wait for a window, so that a faulty setup shows at once.
+   * A snapshot for each VM that has had no attempt for the latest scheduled time, while its window
+   * is open. A VM's first snapshot does not wait for a window, so that a faulty setup shows at
+   * once. Nor does a stand-in for the newest one, if a site can no longer restore that.
    */
-  public List<Member> due() {
+  public List<Request> due() {
     Instant due = schedule.latest(observed.now());
     boolean isOpen = observed.now().isBefore(due.plus(schedule.window()));
+    RestorePoints points = new RestorePoints(observed);
     Map<String, List<Snapshot>> byVm = observed.snapshots().byVm();
-    return members().stream()
-        .filter(
-            vm -> {
-              List<Snapshot> own = byVm.getOrDefault(vm.name(), List.of());
-              return own.isEmpty() || (isOpen && own.getFirst().due().isBefore(due));
-            })
-        .toList();
+    List<Request> requests = new ArrayList<>();
+    for (Member vm : members()) {
+      List<Snapshot> own = byVm.getOrDefault(vm.name(), List.of());
+      if (own.isEmpty() || (isOpen && own.getFirst().due().isBefore(due))) {
+        requests.add(new Request(vm, due, ""));
+      } else if (needsStandIn(vm, own.getFirst(), points)) {
+        requests.add(new Request(vm, own.getFirst().due().plusSeconds(1), layout(vm)));
+      }
+    }
+    return requests;
+  }
+
+  /** Each snapshot pauses writes, so a stand-in that is no better is not repeated. */
+  private boolean needsStandIn(Member vm, Snapshot newest, RestorePoints points) {
+    return newest.state() == State.READY
+        && points.of(vm.name(), List.of()).stream()
+            .flatMap(List::stream)
+            .anyMatch(point -> point.at().equals(newest.at()) && !points.without(point).isEmpty())
+        && !newest.layout().equals(layout(vm));
+  }
+
+  /** Changes with the VM's disks and their nodes, and with a site whose nodes keep their names. */
+  private String layout(Member vm) {
+    Stream<String> replicas =
+        resources(vm).stream()
+            .flatMap(resource -> observed.replication().reportsOf(resource).stream())
+            .filter(NodeReport::hasDisk)
+            .map(report -> report.state().resource() + "@" + report.node());
+    Stream<String> volumes =
+        observed.sites().stream()
+            .flatMap(site -> site.member(vm.name()).stream())
+            .flatMap(member -> member.disks().stream())
+            .flatMap(disk -> disk.pv().stream())
+            .map(pv -> pv.meta().uid());
+    return "%08x".formatted(Stream.concat(replicas, volumes).sorted().toList().hashCode());
   }
 
   /** Why no snapshot of the group may be taken or deleted now. */
@@ -115,6 +139,10 @@ public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int l
     if (!lock.isEmpty()) {
       return Optional.of("VM %s is locked by its %s".formatted(vm.name(), lock));
     }
+    Optional<String> unbound = unbound(vm);
+    if (unbound.isPresent()) {
+      return unbound;
+    }
     if (vm.power() == Observation.Power.BETWEEN
         || PowerSwitch.isHeldForRestore(vm)
         || SwappedDisks.of(vm).isPresent()) {
@@ -130,6 +158,29 @@ public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int l
     return health.state() == ObservedGroup.Health.State.HEALTHY
         ? Optional.empty()
         : Optional.of("the replicas of VM %s are not in sync".formatted(vm.name()));
+  }
+
+  /** KubeVirt would wait for such a PVC until the deadline, and hold up the whole deployment. */
+  private static Optional<String> unbound(Member vm) {
+    for (Member.Disk disk :
+        Stream.concat(vm.disks().stream(), vm.unprovisioned().stream()).toList()) {
+      String state =
+          disk.isBeingDeleted()
+              ? "being deleted"
+              : disk.pvc().map(PersistentVolumeClaimFact::phase).orElse("missing");
+      if (!state.equals("Bound")) {
+        return Optional.of(
+            "PVC %s of VM %s is %s, and a snapshot needs all the VM's PVCs to be bound. %s"
+                .formatted(
+                    disk.claim(),
+                    vm.name(),
+                    state,
+                    state.equals("Pending") && vm.power() == Observation.Power.DOWN
+                        ? "Start the VM once, or remove that disk from it"
+                        : "Repair that PVC, or remove the disk from the VM"));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Why a VM has to wait, according to what LINSTOR reports about its resources. */

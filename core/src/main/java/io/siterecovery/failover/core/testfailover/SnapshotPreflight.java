@@ -2,6 +2,8 @@ package io.siterecovery.failover.core.testfailover;
 
 import io.siterecovery.common.VolumeOrigin;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether LINSTOR can take snapshots of all disks, and from which replicas, before any call
@@ -65,7 +68,7 @@ public final class SnapshotPreflight {
    *
    * @param online nodes whose satellite is online
    * @param pools by {@code <node>/<pool>}
-   * @param unfinished resources of which a snapshot is being taken
+   * @param unfinished resources that have a snapshot without flags
    * @param owners by resource, the PVC for which it was created; absent if LINSTOR has not recorded
    *     it
    */
@@ -74,7 +77,28 @@ public final class SnapshotPreflight {
       List<Replica> replicas,
       Map<String, Pool> pools,
       Set<String> unfinished,
-      Map<String, VolumeOrigin> owners) {}
+      Map<String, VolumeOrigin> owners) {
+
+    /**
+     * A snapshot whose controller restarted meanwhile stays without flags for ever. So one is in
+     * the way only while it pauses writes, which is the only part that a second one can disturb.
+     */
+    public Linstor withoutInterrupted(GroupObservation observed) {
+      return new Linstor(
+          online,
+          replicas,
+          pools,
+          unfinished.stream().filter(one -> isPaused(observed, one)).collect(Collectors.toSet()),
+          owners);
+    }
+  }
+
+  /** Whether a node reports that a snapshot has paused the writes of a resource. */
+  public static boolean isPaused(GroupObservation observed, String resource) {
+    return observed.replication().reportsOf(resource).stream()
+        .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
+        .anyMatch(report -> report.state().suspended().contains("user"));
+  }
 
   /**
    * @param nodes by resource, the node whose replica is copied

@@ -137,6 +137,8 @@ class RoutineWorkTest extends GroupScene {
                     NOW,
                     SnapshotObservation.State.TAKING,
                     NOW,
+                    NOW,
+                    "",
                     ""));
       }
       case "Velero's freeze" -> source.pausedBy = "Frozen";

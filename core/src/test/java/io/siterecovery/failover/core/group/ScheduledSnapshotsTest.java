@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group;
 
-import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
@@ -11,58 +10,40 @@ import io.siterecovery.common.Restores;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.group.model.GroupEffect;
-import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.SnapshotObservation;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.State;
 import io.siterecovery.failover.core.group.power.StuckVms;
-import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Replication;
-import io.siterecovery.failover.core.snapshot.Schedule;
 import io.siterecovery.failover.core.snapshot.SnapshotManifests;
 import io.siterecovery.failover.core.snapshot.SnapshotPolicy;
-import io.siterecovery.failover.core.snapshot.SnapshotReport;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
-import io.siterecovery.model.Condition;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupSpec.SnapshotSchedule;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ScheduledSnapshotsTest extends GroupScene {
-
-  private Instant lastDue = NOW;
-
-  @BeforeEach
-  void the_group_is_settled_and_its_window_is_open() {
-    settled();
-    dailyAt(Duration.ofMinutes(30));
-    snapshots = SnapshotObservation.NONE.with(SOURCE, List.of()).with(TARGET, List.of());
-  }
+class ScheduledSnapshotsTest extends SnapshotScene {
 
   @Test
   void a_vm_gets_one_attempt_for_each_time_at_whichever_site() {
     has(SOURCE, 1, State.READY);
     assertThat(policy().due()).hasSize(1);
     assertThat(policy().holdup()).isEmpty();
-    assertThat(policy().holdup(policy().due().getFirst())).isEmpty();
+    assertThat(policy().holdup(policy().due().getFirst().vm())).isEmpty();
     has(TARGET, 0, State.FAILED);
     assertThat(policy().due()).isEmpty();
   }
@@ -171,7 +152,11 @@ class ScheduledSnapshotsTest extends GroupScene {
     target.status = statuses().getFirst().status();
     source.known = false;
     snapshots = SnapshotObservation.NONE.with(TARGET, List.of());
-    assertThat(new SnapshotReport(observe()).times("vm")).containsExactly(good.at());
+    assertThat(times()).containsExactly(good.at());
+    readLinstor();
+    assertThat(times()).containsExactly(good.at());
+    loseNode("n2");
+    assertThat(times()).as("only the lost site has it").isEmpty();
   }
 
   @Test
@@ -190,6 +175,7 @@ class ScheduledSnapshotsTest extends GroupScene {
       value = {
         "{'phase':'Succeeded','readyToUse':true,'snapshotVolumes':{'includedVolumes':['root'],'excludedVolumes':['cloudinit']}} | 0 | READY",
         "{'phase':'Succeeded','readyToUse':true,'snapshotVolumes':{'excludedVolumes':['root']}} | 0 | EMPTY",
+        "{'phase':'Succeeded','readyToUse':true,'snapshotVolumes':{'includedVolumes':['iso'],'excludedVolumes':['root']}} | 0 | EMPTY",
         "{'phase':'Succeeded','readyToUse':false} | 0 | TAKING",
         "{'phase':'Succeeded','readyToUse':false,'error':{'message':'missing'}} | 9 | FAILED",
         "{'phase':'Failed'} | 0 | FAILED",
@@ -197,7 +183,7 @@ class ScheduledSnapshotsTest extends GroupScene {
         "{} | 6 | FAILED"
       })
   void kubevirts_status_is_read(String status, int minutes, State state) throws Exception {
-    ObjectNode object = SnapshotManifests.of(GROUP, vm(), lastDue);
+    ObjectNode object = manifest();
     object.withObject("/metadata").put("creationTimestamp", NOW.toString());
     object.set("status", ResourceJson.mapper().readTree(status.replace('\'', '"')));
     Instant now = NOW.plusSeconds(60L * minutes);
@@ -207,6 +193,17 @@ class ScheduledSnapshotsTest extends GroupScene {
 
     object.withObject("/metadata").put("name", "my-own-copy");
     assertThat(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, now)).isEmpty();
+  }
+
+  @Test
+  void a_pvc_that_is_not_bound_is_named_instead_of_the_snapshot_controller() {
+    source.claimPhase = "Pending";
+    assertThat(policy().holdup(vm())).get().asString().contains("PVC vm-disk of VM vm is Pending");
+
+    ObjectNode object = manifest();
+    object.putObject("status").put("phase", "Failed");
+    has(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW).orElseThrow());
+    assertThat(condition().message()).contains("KubeVirt did not start it", "PVCs are bound");
   }
 
   @Test
@@ -229,20 +226,19 @@ class ScheduledSnapshotsTest extends GroupScene {
         "2 | 'indications':['GuestAgent','Online'] | Current",
         "2 | 'indications':['NoGuestAgent','Online','Paused'] | Current",
         "2 | 'indications':[] | Current",
+        "1 | 'indications':['GuestAgent','Online','QuiesceTimeout'] | NotFrozen",
         "1 | 'indications':['NoGuestAgent','Online'] | Current"
       },
       quoteCharacter = '"')
   void several_disks_match_only_if_the_guest_wrote_nothing(
       int disks, String indications, String reason) throws Exception {
-    ObjectNode object = SnapshotManifests.of(GROUP, vm(), lastDue);
+    ObjectNode object = manifest();
     object.withObject("/metadata/annotations").put("siterecovery.trilio.io/disks", "" + disks);
     String status =
-        "{'phase':'Succeeded','readyToUse':true,'snapshotVolumes':{'includedVolumes':['a','b']},%s}"
+        "{'phase':'Succeeded','readyToUse':true,'snapshotVolumes':{'includedVolumes':['root','b']},%s}"
             .formatted(indications);
     object.set("status", ResourceJson.mapper().readTree(status.replace('\'', '"')));
-    snapshots =
-        snapshots.with(
-            SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW).orElseThrow());
+    has(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW).orElseThrow());
 
     assertThat(condition().reason()).isEqualTo(reason);
     assertThat(condition().status()).isEqualTo("True");
@@ -261,46 +257,5 @@ class ScheduledSnapshotsTest extends GroupScene {
 
     source.vmAnnotations.put(Restores.HOLD, Long.toString(AT_SOURCE.epoch() - 1));
     assertThat(only(GroupEffect.PatchVm.class).power()).isEqualTo(GroupEffect.Power.START);
-  }
-
-  private void dailyAt(Duration ago) {
-    ZonedDateTime at = NOW.minus(ago).truncatedTo(ChronoUnit.MINUTES).atZone(ZoneOffset.UTC);
-    lastDue = at.toInstant();
-    snapshotSchedule =
-        new SnapshotSchedule(at.getMinute() + " " + at.getHour() + " * * *", null, null, 2);
-  }
-
-  private Snapshot has(ClusterId site, int daysAgo, State state) {
-    Instant due = lastDue.minus(Duration.ofDays(daysAgo));
-    Snapshot one =
-        new Snapshot(
-            site,
-            ResourceKind.VM_SNAPSHOT,
-            "vm-" + daysAgo,
-            "uid",
-            "vm",
-            due,
-            state,
-            due.plusSeconds(5),
-            "");
-    snapshots = snapshots.with(one);
-    return one;
-  }
-
-  private Member vm() {
-    return observe().sites().getFirst().members().getFirst();
-  }
-
-  private Condition condition() {
-    return new SnapshotReport(observe()).condition().orElseThrow();
-  }
-
-  private SnapshotPolicy policy() {
-    return policy(Integer.MAX_VALUE);
-  }
-
-  private SnapshotPolicy policy(int limit) {
-    return new SnapshotPolicy(
-        observe(), Schedule.in(observe()).map(Schedule::of).orElseThrow(), limit);
   }
 }

@@ -15,12 +15,20 @@ import java.util.stream.Stream;
  * The VirtualMachineSnapshots and VolumeGroupSnapshots that a group's schedule has created.
  *
  * @param sites a site is absent until it has been listed. An unreachable one keeps its last list
- * @param obstacle why the last snapshot that was due could not be requested
+ * @param obstacle why the group could not request the snapshots that were due
+ * @param vmObstacles the same for single VMs
+ * @param inventory absent until LINSTOR has been read, and while it is {@code unreadable}
  */
-public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional<String> obstacle) {
+public record SnapshotObservation(
+    Map<ClusterId, List<Snapshot>> sites,
+    Optional<String> obstacle,
+    Map<String, String> vmObstacles,
+    Optional<SnapshotInventory> inventory,
+    Optional<String> unreadable) {
 
   public static final SnapshotObservation NONE =
-      new SnapshotObservation(Map.of(), Optional.empty());
+      new SnapshotObservation(
+          Map.of(), Optional.empty(), Map.of(), Optional.empty(), Optional.empty());
 
   public enum State {
     TAKING,
@@ -34,6 +42,8 @@ public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional
    * @param due the scheduled time
    * @param at when it was taken, or else requested
    * @param problem why it has failed or lacks disks, or why those of a ready one may not match
+   * @param layout empty, unless it stands in for a snapshot that can no longer be restored. Then it
+   *     identifies the disks and replicas that the VM had
    */
   public record Snapshot(
       ClusterId site,
@@ -43,8 +53,14 @@ public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional
       String vm,
       Instant due,
       State state,
+      Instant requested,
       Instant at,
-      String problem) {
+      String problem,
+      String layout) {
+
+    public boolean isStandIn() {
+      return !layout.isEmpty();
+    }
 
     public boolean locksVm() {
       return kind.equals(ResourceKind.VM_SNAPSHOT);
@@ -53,6 +69,7 @@ public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional
 
   public SnapshotObservation {
     sites = Map.copyOf(sites);
+    vmObstacles = Map.copyOf(vmObstacles);
   }
 
   public Stream<Snapshot> all() {
@@ -82,7 +99,7 @@ public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional
   public SnapshotObservation with(ClusterId site, List<Snapshot> listed) {
     Map<ClusterId, List<Snapshot>> all = new HashMap<>(sites);
     all.put(site, List.copyOf(listed));
-    return new SnapshotObservation(all, obstacle);
+    return new SnapshotObservation(all, obstacle, vmObstacles, inventory, unreadable);
   }
 
   /** Adds a snapshot, or replaces an earlier state of it. */
@@ -95,7 +112,25 @@ public record SnapshotObservation(Map<ClusterId, List<Snapshot>> sites, Optional
   }
 
   public SnapshotObservation withObstacle(Optional<String> why) {
-    return new SnapshotObservation(sites, why);
+    return new SnapshotObservation(sites, why, vmObstacles, inventory, unreadable);
+  }
+
+  public SnapshotObservation withVmObstacles(Map<String, String> why) {
+    return new SnapshotObservation(sites, obstacle, why, inventory, unreadable);
+  }
+
+  public Optional<String> obstacle(String vm) {
+    return obstacle.or(() -> Optional.ofNullable(vmObstacles.get(vm)));
+  }
+
+  public SnapshotObservation withInventory(SnapshotInventory read) {
+    return new SnapshotObservation(
+        sites, obstacle, vmObstacles, Optional.of(read), Optional.empty());
+  }
+
+  public SnapshotObservation withUnreadableInventory(String why) {
+    return new SnapshotObservation(
+        sites, obstacle, vmObstacles, Optional.empty(), Optional.of(why));
   }
 
   private Stream<Snapshot> others(Snapshot snapshot) {
