@@ -187,7 +187,7 @@ spec:
                     maxLength: 120
                     x-kubernetes-validations:
                     - rule: "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')"
-                      message: "cron must have five fields: minute, hour, day of the month, month and day of the week; for example 0 3 1 * *"
+                      message: "cron must have five fields: minute, hour, day of the month, month and day of the week. Each may contain only numbers, names and the characters * , - and /, so write * instead of ?. For example: 0 3 1 * *"
                   timeZone:
                     description: "Time zone of the schedule, for example Europe/Berlin."
                     type: string
@@ -455,7 +455,7 @@ spec:
                     maxLength: 120
                     x-kubernetes-validations:
                     - rule: "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')"
-                      message: "cron must have five fields: minute, hour, day of the month, month and day of the week; for example 0 3 * * *"
+                      message: "cron must have five fields: minute, hour, day of the month, month and day of the week. Each may contain only numbers, names and the characters * , - and /, so write * instead of ?. For example: 0 3 * * *"
                   timeZone:
                     description: "Time zone of the schedule, for example Europe/Berlin."
                     type: string

@@ -110,6 +110,9 @@ public record ProtectionGroupSpec(
             "Schedule for snapshots of the VMs' disks, which pgctl restore can go back to. It requires LINSTOR and a VolumeSnapshotClass.")
         @Nullable SnapshotSchedule snapshots) {
 
+  private static final String CRON_FORMAT =
+      "cron must have five fields: minute, hour, day of the month, month and day of the week. Each may contain only numbers, names and the characters * , - and /, so write * instead of ?. For example: ";
+
   public ProtectionGroupSpec {
     virtualMachines = Objects.requireNonNullElse(virtualMachines, List.of());
   }
@@ -330,9 +333,7 @@ public record ProtectionGroupSpec(
               maxLength = 120)
           @Rule(
               value = "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')",
-              message =
-                  "cron must have five fields: minute, hour, day of the month,"
-                      + " month and day of the week; for example 0 3 1 * *")
+              message = CRON_FORMAT + "0 3 1 * *")
           String cron,
       @Schema(
               value = "Time zone of the schedule, for example Europe/Berlin.",
@@ -375,8 +376,7 @@ public record ProtectionGroupSpec(
               maxLength = 120)
           @Rule(
               value = "self.matches('^[-0-9A-Za-z*/,]+( +[-0-9A-Za-z*/,]+){4}$')",
-              message =
-                  "cron must have five fields: minute, hour, day of the month, month and day of the week; for example 0 3 * * *")
+              message = CRON_FORMAT + "0 3 * * *")
           String cron,
       @Schema(
               value = "Time zone of the schedule, for example Europe/Berlin.",
