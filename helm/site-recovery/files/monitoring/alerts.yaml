@@ -85,7 +85,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "Scheduled snapshots in deployment {{ $labels.tenant }} are overdue, have failed, or lack disks."
+          summary: "Scheduled snapshots in deployment {{ $labels.tenant }} are overdue, have failed, or cannot be restored."
           description: "To see the groups and the cause, run: pgctl status"
           runbook: docs/runbook.md#no-recent-snapshot
       - alert: SiteRecoveryUnprotectedVms

@@ -109,7 +109,7 @@ public final class ScheduledSnapshots implements Capability {
   }
 
   /** A quota and an admission policy refuse with the same code as a missing role. */
-  private static String explained(RuntimeException failure) {
+  static String explained(RuntimeException failure) {
     String message = String.valueOf(failure.getMessage());
     if (Fallbacks.isForbidden(failure) && message.contains("exceeded quota")) {
       return message + ". Raise the quota to keep + 2 snapshots for each VM, or lower keep";

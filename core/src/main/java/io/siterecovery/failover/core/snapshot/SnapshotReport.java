@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.snapshot;
 import io.siterecovery.common.ConsistencyGroups;
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupObservation;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.State;
@@ -53,7 +54,7 @@ public final class SnapshotReport {
     }
     return verified(vm)
         .map(all -> all.stream().filter(point -> !point.usable().isEmpty()).map(Point::at))
-        .orElseGet(() -> storedTimes(vm))
+        .orElseGet(() -> timesIn(stored().limit(1), vm))
         .distinct()
         .sorted(Comparator.reverseOrder())
         .limit(ProtectionGroupStatus.MAX_SNAPSHOTS)
@@ -75,11 +76,11 @@ public final class SnapshotReport {
   private List<Instant> remembered(String vm) {
     return observed.snapshots().sites().size() == observed.sites().size()
         ? List.of()
-        : storedTimes(vm).distinct().toList();
+        : timesIn(stored(), vm).distinct().toList();
   }
 
-  private Stream<Instant> storedTimes(String vm) {
-    return stored()
+  private static Stream<Instant> timesIn(Stream<ProtectionGroupStatus> statuses, String vm) {
+    return statuses
         .flatMap(status -> Stream.ofNullable(status.virtualMachines()))
         .flatMap(List::stream)
         .filter(member -> member.name().equals(vm))
@@ -360,8 +361,12 @@ public final class SnapshotReport {
     return byVm.getOrDefault(vm, List.of()).stream();
   }
 
+  /** The most current first: a lost site's status no longer changes. */
   private Stream<ProtectionGroupStatus> stored() {
     return observed.sites().stream()
+        .sorted(
+            Comparator.comparing((Site site) -> !site.known())
+                .thenComparing(site -> !observed.activeSite().equals(Optional.of(site.cluster()))))
         .flatMap(site -> site.copy().stream())
         .map(copy -> copy.status());
   }

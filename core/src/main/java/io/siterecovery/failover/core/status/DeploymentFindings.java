@@ -55,7 +55,7 @@ public final class DeploymentFindings {
           FindingType.CONFIRMATION_NEEDED,
           "After a site loss, %s can be recovered only once you confirm that the site is off: %s",
           FindingType.NO_RECENT_SNAPSHOT,
-          "Scheduled snapshots of %s are overdue, have failed, or lack disks: %s",
+          "Scheduled snapshots of %s are overdue, have failed, or cannot be restored: %s",
           FindingType.NEVER_TESTED,
           "No test failover has run yet for %s: %s");
 

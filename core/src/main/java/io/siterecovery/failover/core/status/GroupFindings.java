@@ -261,7 +261,7 @@ public final class GroupFindings {
                 context.unreachable().isEmpty()
                     ? finding
                     : SnapshotAdvice.addTo(
-                        finding, group.id(), group.vms().filter(ReportedGroup::isNotRecovered)))
+                        finding, group, group.vms().filter(ReportedGroup::isNotRecovered)))
         .ifPresent(found::add);
     // If the group is failed over, the failback starts these VMs too.
     boolean canStart = group.isReady() && active.equals(context.sites().getFirst());
@@ -398,7 +398,7 @@ public final class GroupFindings {
                               .limit(UserText.MAX_NAMED)
                           : SnapshotAdvice.duringResync(group))
                   .toList());
-      found.add(isStranded ? SnapshotAdvice.addTo(detailed, group.id(), group.vms()) : detailed);
+      found.add(isStranded ? SnapshotAdvice.addTo(detailed, group, group.vms()) : detailed);
     }
   }
 
@@ -457,7 +457,7 @@ public final class GroupFindings {
     ifProblem(
         ConditionType.SNAPSHOTS_CURRENT,
         FindingType.NO_RECENT_SNAPSHOT,
-        "a scheduled snapshot is overdue, has failed, or lacks disks");
+        "a scheduled snapshot is overdue, has failed, or cannot be restored");
     if (Set.of("", "NeverTested").contains(ConditionType.TESTED.reasonIn(conditions))) {
       found.add(raise(FindingType.NEVER_TESTED, "no test failover has run yet"));
     } else {

@@ -3,7 +3,7 @@ package io.siterecovery.failover.core.status;
 import static io.siterecovery.failover.core.status.FindingLists.items;
 
 import io.siterecovery.failover.core.messages.Commands;
-import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.Finding.Action;
@@ -27,7 +27,7 @@ final class SnapshotAdvice {
    *
    * @param vms those that wait for a site which is unreachable
    */
-  static Finding addTo(Finding finding, GroupId group, Stream<MemberStatus> vms) {
+  static Finding addTo(Finding finding, ReportedGroup group, Stream<MemberStatus> vms) {
     List<MemberStatus> lost = vms.filter(SnapshotAdvice::hasLostDisk).toList();
     return finding
         .withDetails(
@@ -77,16 +77,20 @@ final class SnapshotAdvice {
         .anyMatch(disk -> LOST_DISKS.contains(String.valueOf(disk.localDisk())));
   }
 
-  private static String described(GroupId group, MemberStatus vm) {
+  private static String described(ReportedGroup group, MemberStatus vm) {
+    String doubt =
+        ConditionType.SNAPSHOTS_CURRENT.reasonIn(group.status().conditions()).equals("Unverified")
+            ? ". It is not known whether LINSTOR still has that snapshot at this site"
+            : "";
     return newest(vm)
         .map(
             at ->
-                "%s can wait for the lost site, or start from its snapshot of %s without the later writes"
-                    .formatted(vm.name(), DataLossText.time(at)))
+                "%s can wait for the lost site, or start from its snapshot of %s without the later writes%s"
+                    .formatted(vm.name(), DataLossText.time(at), doubt))
         .orElseGet(
             () ->
-                "%s has no scheduled snapshot. With LINSTOR, look for others: %s"
-                    .formatted(vm.name(), Commands.listSnapshots(group, vm.name())));
+                "%s has no scheduled snapshot at this site. With LINSTOR, look for others: %s"
+                    .formatted(vm.name(), Commands.listSnapshots(group.id(), vm.name())));
   }
 
   private static Optional<Instant> newest(MemberStatus vm) {
