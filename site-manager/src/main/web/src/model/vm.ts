@@ -52,14 +52,16 @@ function requestOf({ name, object: { meta, status = {} } }: Resource<'Protection
   const detail = (phase === 'Syncing' && findCondition(status.conditions, 'Syncing')?.message) || status.message;
   const percent = phase === 'Syncing' ? status.sync?.percent : undefined;
   const done = phase === 'Protected' && !meta?.deletedAt;
+  // The phase stays Protected through later faults, which only the message names.
+  const hasFault = done && !status.message?.startsWith('all writes are replicated');
   return {
     name,
     uid: meta?.uid ?? '',
     done,
     percent,
     verdict: {
-      tone: phase === 'Failed' ? 'danger' : done ? 'success' : 'progress',
-      label: meta?.deletedAt ? 'Removing' : (PHASES[phase] ?? words(phase)),
+      tone: phase === 'Failed' ? 'danger' : hasFault ? 'warning' : done ? 'success' : 'progress',
+      label: meta?.deletedAt ? 'Removing' : hasFault ? 'Needs attention' : (PHASES[phase] ?? words(phase)),
       detail,
     },
   };

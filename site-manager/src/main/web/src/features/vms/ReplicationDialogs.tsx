@@ -1,6 +1,6 @@
 import { Content } from '@patternfly/react-core';
 import { useState } from 'react';
-import { hasStatus, objects } from '../../api/client';
+import { objects } from '../../api/client';
 import { manifest } from '../../api/manifests';
 import { useDetails } from '../../api/queries';
 import { ActionDialog } from '../../components/ActionDialog';
@@ -59,10 +59,10 @@ function useFirstPolicy(vms: Vm[]) {
 }
 
 export function ReplicateDialog({ vms }: { vms: Vm[] }) {
-  const { name, state } = useDeployment();
+  const { name } = useDeployment();
   const { policy, fields, isComplete } = useFirstPolicy(vms);
-  const requestName = (vm: Vm) =>
-    `protect-${state.vms.some((other) => other.name === vm.name && other.id !== vm.id) ? `${vm.namespace}-` : ''}${vm.name}`;
+  // A namespace has no dots, so no two VMs get the same name.
+  const requestName = (vm: Vm) => `protect-${vm.namespace}.${vm.name}`;
   const items = [
     ...(policy ? [policy] : []),
     ...vms.map((vm) =>
@@ -74,11 +74,7 @@ export function ReplicateDialog({ vms }: { vms: Vm[] }) {
     ),
   ];
   const submit = async () => {
-    // After a partial failure, a second attempt finds the first objects.
-    for (const item of items)
-      await objects.create(name, item).catch((error: unknown) => {
-        if (!hasStatus(error, 409)) throw error;
-      });
+    for (const item of items) await objects.create(name, item);
   };
   return (
     <ActionDialog
