@@ -18,6 +18,7 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
+import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.OperatorPvcs;
@@ -136,8 +137,15 @@ final class ProtectionObserver {
     if (origin == null) {
       return true; // A user created it.
     }
-    return !request.uid().equals(origin)
-        && new RequestList(ports, view)
+    if (request.uid().equals(origin)) {
+      return false;
+    }
+    // A new request must not take up what an earlier one has left, with older data.
+    boolean isNew =
+        !RequestPolicy.isRestored(request.fact())
+            && disks(request).stream().allMatch(disk -> disk.frontend() == null);
+    return isNew
+        || new RequestList(ports, view)
             .store().cached().stream().anyMatch(other -> other.meta().uid().equals(origin));
   }
 
