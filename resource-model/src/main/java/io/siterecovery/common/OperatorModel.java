@@ -1,5 +1,7 @@
 package io.siterecovery.common;
 
+import org.jspecify.annotations.Nullable;
+
 /** What the control plane, pgctl and the DRBD Operator have to agree on beyond their resources. */
 public final class OperatorModel {
 
@@ -14,6 +16,11 @@ public final class OperatorModel {
 
   /** Prints the procedure that gives a VM new replicas of the disks that it has now. */
   public static final String PROTECT_AGAIN = "pgctl explain \"protect a VM again\"";
+
+  /** Whether LINSTOR and drbdadm know nothing of a DRBD resource, because our operator made it. */
+  public static boolean owns(@Nullable String resource) {
+    return resource != null && resource.startsWith(RESOURCE_PREFIX);
+  }
 
   /** The PVC with a replica's DRBD metadata. The operator's contract fixes its name. */
   public static String metadataClaim(String resource) {

@@ -70,6 +70,9 @@ final class RebuildReplicasCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Zone zone = zone();
+    if (zone.usesOperator()) {
+      throw zone.cannotMoveReplicas();
+    }
     List<Group> groups = incompleteGroups(zone);
     List<ManualCommand> commands =
         groups.stream().flatMap(RebuildReplicasCommand::commands).toList();

@@ -2,6 +2,7 @@ package io.siterecovery.pgctl.deployment;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.OperatorModel;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.cli.ExitCodes;
 import io.siterecovery.pgctl.cli.UsageError;
@@ -122,6 +123,9 @@ final class ReplaceSiteCommand implements Callable<Integer> {
             .formatted(siteId, replaced));
     terminal.println(
         "  3. Create the missing replicas:  "
-            + terminal.bold("pgctl deployment rebuild-replicas " + name));
+            + terminal.bold(
+                deployment.path("storageModel").asText().equals("drbd-operator")
+                    ? OperatorModel.PROTECT_AGAIN
+                    : "pgctl deployment rebuild-replicas " + name));
   }
 }

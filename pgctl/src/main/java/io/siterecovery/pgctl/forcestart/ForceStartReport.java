@@ -2,6 +2,7 @@ package io.siterecovery.pgctl.forcestart;
 
 import static io.siterecovery.pgctl.resource.LenientRecords.orEmpty;
 
+import io.siterecovery.common.OperatorModel;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.connection.Site;
@@ -124,6 +125,8 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartDecisio
           .forEach(
               (vm, node) ->
                   resources(group, vm)
+                      // They have no quorum to lose.
+                      .filter(resource -> !OperatorModel.owns(resource))
                       .forEach(
                           resource ->
                               lines.add(

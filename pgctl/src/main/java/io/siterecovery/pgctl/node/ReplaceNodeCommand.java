@@ -147,9 +147,15 @@ final class ReplaceNodeCommand implements Callable<Integer> {
    * controller.
    */
   private static Zone zone(Overview overview, Site site, List<DownNode> reported) {
-    return Stream.concat(
-            reported.stream().flatMap(one -> overview.zone(one.group()).stream()),
-            overview.zones().stream().filter(zone -> overview.nameIn(zone, site).isPresent()))
+    List<Zone> zones =
+        Stream.concat(
+                reported.stream().flatMap(one -> overview.zone(one.group()).stream()),
+                overview.zones().stream().filter(zone -> overview.nameIn(zone, site).isPresent()))
+            .toList();
+    if (!zones.isEmpty() && zones.stream().allMatch(Zone::usesOperator)) {
+      throw zones.getFirst().cannotMoveReplicas();
+    }
+    return zones.stream()
         .filter(zone -> !zone.usesOperator())
         .findFirst()
         .orElseThrow(

@@ -16,7 +16,7 @@ final class LineWrapping {
   /** The text that stays on one line: a command up to the end of its clause, or a single word. */
   private static final Pattern PART =
       Pattern.compile(
-          "((?:pgctl|kubectl|drbdadm|virtctl|linstor|echo) (?:'[^']*+'|[^';,.]++|[;,.](?! ))*+(?:[;,.](?= )|$)"
+          "((?:pgctl|kubectl|drbdadm|drbdsetup|virtctl|linstor|echo) (?:'[^']*+'|[^';,.]++|[;,.](?! ))*+(?:[;,.](?= )|$)"
               + "|[^ ]+)(?: |$)");
 
   /**

@@ -3,12 +3,14 @@ package io.siterecovery.pgctl.resource;
 import static io.siterecovery.pgctl.resource.LenientRecords.orEmpty;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.OperatorModel;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
 import io.siterecovery.model.ZoneConditions;
+import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.connection.Site;
 import java.time.Instant;
 import java.util.List;
@@ -79,6 +81,14 @@ public record Zone(TypedObject<ProtectionZoneSpec, ProtectionZoneStatus> object,
 
   public boolean usesOperator() {
     return storageModel().equals("drbd-operator");
+  }
+
+  /** The refusal of a command that changes replicas, which the DRBD Operator cannot do. */
+  public Failure cannotMoveReplicas() {
+    return new Failure(
+        Failure.Kind.REFUSED,
+        "nothing was changed: deployment %s uses the DRBD Operator, which creates replicas only when it protects a VM. For the steps, run: %s"
+            .formatted(deployment(), OperatorModel.PROTECT_AGAIN));
   }
 
   /** The name that the deployment gives its primary cluster. */

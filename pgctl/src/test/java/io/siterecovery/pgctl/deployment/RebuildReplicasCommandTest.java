@@ -89,6 +89,17 @@ class RebuildReplicasCommandTest {
   }
 
   @Test
+  void the_drbd_operator_has_another_procedure() {
+    clusters.objects.values().stream()
+        .filter(object -> object.path("kind").asText().equals("ProtectionZone"))
+        .forEach(zone -> zone.withObject("/spec").put("storageModel", "drbd-operator"));
+    assertThatThrownBy(() -> rebuild("--yes"))
+        .hasMessageContaining("protect a VM again")
+        .hasMessageNotContaining("LINSTOR");
+    assertThat(changes).isEmpty();
+  }
+
+  @Test
   void changes_nothing_without_a_confirmation() throws Exception {
     assertThat(rebuild("--dry-run")).isZero();
     assertThat(rebuild("--timeout=1")).isOne();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -68,8 +69,37 @@ class RunbookTest {
   void every_topic_that_messages_refer_to_has_a_section() {
     assertThat(List.of("kafka", "quorum", "drbdadm", "disk", "resources", "Synced"))
         .allSatisfy(topic -> assertThat(runbook.sections(topic)).as(topic).isNotEmpty());
-    assertThat(List.of("replace a site", "LINSTOR controller is lost", "after a removal"))
+    assertThat(
+            List.of(
+                "replace a site",
+                "LINSTOR controller is lost",
+                "after a removal",
+                "drbdsetup",
+                "protect a VM again",
+                "PVC below DRBD"))
         .allSatisfy(topic -> assertThat(runbook.sections(topic)).as(topic).hasSize(1));
+  }
+
+  @Test
+  void what_needs_linstor_or_drbdadm_says_what_to_do_with_the_drbd_operator() {
+    Pattern ofLinstor =
+        Pattern.compile(
+            "LINSTOR|linstor |drbdadm |pgctl (restore|node replace|deployment rebuild)");
+    Stream<String> procedures =
+        runbook.sections().stream()
+            .filter(section -> !section.heading().contains("LINSTOR"))
+            .map(section -> section.heading() + ": " + String.join(" ", section.text()));
+    // pgctl explain prints these rows alone.
+    Stream<String> terms =
+        runbook.terms().stream()
+            .filter(term -> !term.matches("Linstor.*|UnsafeStorageClass|OFFLINE"))
+            .flatMap(term -> runbook.advice(term).map(advice -> term + ": " + advice).stream());
+    assertThat(
+            Stream.concat(procedures, terms)
+                .filter(text -> ofLinstor.matcher(text).find())
+                .filter(text -> !text.matches("(?s).*(DRBD Operator|[Ww]ith LINSTOR).*"))
+                .map(text -> text.substring(0, text.indexOf(':'))))
+        .isEmpty();
   }
 
   @Test

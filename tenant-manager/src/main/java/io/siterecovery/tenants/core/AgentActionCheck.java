@@ -41,7 +41,7 @@ public final class AgentActionCheck {
       case NO_ACCESS ->
           "cannot read its action topic; allow its Kafka user to read and describe dr-_actions.<site id>";
       case OTHER_NETWORK ->
-          "cannot reconnect replicas, because DRBD uses another network namespace; run the agents and the LINSTOR satellites with hostNetwork: true";
+          "cannot reconnect replicas, because DRBD uses another network namespace; run the agents, and the pods that set DRBD up, with hostNetwork: true";
     };
   }
 

@@ -183,7 +183,7 @@ public final class OnboardingPreflight {
                 .toList()));
     findings.add(virtualization(inspection.groups()));
     findings.add(storage(inspection, storageModel));
-    if (inspection.provisioners().contains(LinstorClass.PROVISIONER)) {
+    if (!operator && inspection.provisioners().contains(LinstorClass.PROVISIONER)) {
       findings.add(LinstorChecks.components(inspection.linstor()));
     }
     findings.add(definitions(inspection.resources()));

@@ -82,7 +82,7 @@ final class PermissionCheck {
       return "scheduled snapshots cannot be taken";
     }
     if (denied.stream().anyMatch(PermissionCheck::isForCsiNodes)) {
-      return "a planned failover cannot check that the target's nodes have registered LINSTOR's CSI driver";
+      return "a planned failover cannot check that the target's nodes have registered the disks' CSI driver";
     }
     if (denied.stream().allMatch(PermissionCheck::isForStartRequests)) {
       return "VMs with runStrategy: Manual are temporarily set to Always in order to start them";

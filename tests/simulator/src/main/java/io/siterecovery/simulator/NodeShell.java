@@ -8,6 +8,7 @@ import io.siterecovery.simulator.world.World;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Runs the {@code drbdadm} repairs that a status prints, as an administrator who pastes them into a
@@ -21,9 +22,28 @@ record NodeShell(World world, RunTrace trace) {
   private static final Pattern PARTS =
       Pattern.compile("drbdadm (.+?)(?: --start=\\d+)? ([\\w-]+)(?::([\\w-]+))?");
 
+  private static final Pattern DRBDSETUP =
+      Pattern.compile("drbdsetup ([\\w-]+(?: --[\\w=-]+)*) ([\\w-]*\\w)(?: (\\d+)(?: 0)?)?");
+
+  /** Rewrites drbdsetup's commands, which name a peer by its node ID, to their equivalents. */
+  static String asDrbdadm(World world, String text) {
+    return DRBDSETUP
+        .matcher(text)
+        .replaceAll(
+            command ->
+                "drbdadm $1 $2"
+                    + Stream.ofNullable(world.resources().get(command.group(2)))
+                        .flatMap(disk -> disk.replicas().stream())
+                        .filter(
+                            replica -> String.valueOf(replica.nodeId()).equals(command.group(3)))
+                        .map(replica -> ":" + replica.node())
+                        .findFirst()
+                        .orElse(""));
+  }
+
   /** Returns whether the text has any commands. */
   boolean runAll(String text) {
-    Matcher lines = LINE.matcher(text);
+    Matcher lines = LINE.matcher(asDrbdadm(world, text));
     boolean any = false;
     while (lines.find()) {
       any = true;

@@ -148,7 +148,8 @@ final class Rescuer extends ScheduledActions {
 
   /** Runs the command in the status, and repeats it for as long as it is shown. */
   private void runPrintedCommands(Stored failover) {
-    Matcher commands = COMMAND.matcher(failover.text("status", "message"));
+    Matcher commands =
+        COMMAND.matcher(NodeShell.asDrbdadm(world, failover.text("status", "message")));
     while (commands.find()) {
       String node = commands.group(1);
       String verb = commands.group(2);
@@ -165,7 +166,8 @@ final class Rescuer extends ScheduledActions {
 
   /** Clears stale out-of-sync counts, as the rejection advises. */
   private void reconnect(Stored refused) {
-    Matcher commands = RECONNECT.matcher(refused.text("status", "message"));
+    Matcher commands =
+        RECONNECT.matcher(NodeShell.asDrbdadm(world, refused.text("status", "message")));
     while (commands.find()) {
       String command = commands.group();
       trace.log("user", () -> command + " && drbdadm connect");

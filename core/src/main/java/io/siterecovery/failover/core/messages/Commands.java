@@ -176,56 +176,6 @@ public final class Commands {
     return "pgctl explain " + topic;
   }
 
-  public static String drbdForcePromote(String resource) {
-    return "drbdadm primary --force " + resource + " && " + drbdDemote(resource);
-  }
-
-  public static String drbdStatus(String resource) {
-    return "drbdadm status " + resource;
-  }
-
-  public static String drbdDemote(String resource) {
-    return "drbdadm secondary " + resource;
-  }
-
-  public static String drbdForceDemote(String resource) {
-    return "drbdadm secondary --force " + resource;
-  }
-
-  public static String drbdDown(String resource) {
-    return "drbdadm down " + resource;
-  }
-
-  public static String drbdResumeIo(String resource) {
-    return "drbdadm resume-io " + resource;
-  }
-
-  public static String drbdConnect(String resource, String peer) {
-    return "drbdadm connect " + resource + ":" + peer;
-  }
-
-  public static String drbdReconnect(String resource, String peer) {
-    return "drbdadm disconnect " + resource + ":" + peer + " && " + drbdConnect(resource, peer);
-  }
-
-  public static String drbdVerify(String resource, String peer, long startBytes) {
-    return "drbdadm verify --start=%d %s:%s".formatted(startBytes / 512, resource, peer);
-  }
-
-  public static String drbdResync(String resource, String peer) {
-    return "drbdadm invalidate-remote --reset-bitmap=no " + resource + ":" + peer;
-  }
-
-  /**
-   * After a split brain the node may still be Connecting, and DRBD refuses {@code connect} until it
-   * is disconnected. A disk in use is not disconnected, because {@code secondary} fails first.
-   */
-  public static String drbdDiscard(String resource) {
-    return drbdDemote(resource)
-        + " && drbdadm disconnect %1$s && drbdadm connect --discard-my-data %1$s"
-            .formatted(resource);
-  }
-
   private static String named(GroupId group) {
     return group.name() + " -n " + group.namespace();
   }

@@ -11,11 +11,13 @@ import java.util.List;
 public final class ReplicaMessages {
 
   /**
-   * With Piraeus, drbdadm is not installed on the nodes. The runbook has the command that opens a
-   * shell where it is.
+   * DRBD's tools are in a pod, and not on the nodes. The runbook has the command that opens a shell
+   * there.
    */
-  private static final String WHERE =
-      " (where to run drbdadm: " + Commands.explain("drbdadm") + ")";
+  private static String withWhere(String commands) {
+    String tool = commands.contains("drbdsetup ") ? "drbdsetup" : "drbdadm";
+    return "%s (where to run %s: %s)".formatted(commands, tool, Commands.explain(tool));
+  }
 
   public static String of(ReplicaIssue issue) {
     return switch (issue) {
@@ -65,8 +67,7 @@ public final class ReplicaMessages {
                       .map(
                           r ->
                               "; if no snapshot is in progress, run this on the node: "
-                                  + Commands.drbdResumeIo(r)
-                                  + WHERE)
+                                  + withWhere(new DrbdTool(r).resumeIo()))
                       .orElse(""));
       case ReplicaIssue.QuorumNotMajority i ->
           "quorum is %s on %s, so DRBD cannot tell whether the other site is still writing"
@@ -88,7 +89,7 @@ public final class ReplicaMessages {
 
   /** Commands, each with its node, as a list in a sentence. */
   public static String commands(List<String> commands) {
-    return String.join("; ", commands) + WHERE;
+    return withWhere(String.join("; ", commands));
   }
 
   public static String manualAction(ManualAction action) {

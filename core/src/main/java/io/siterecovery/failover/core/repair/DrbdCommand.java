@@ -9,7 +9,7 @@ import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
 import io.siterecovery.events.drbd.DrbdActionRequest.PeerRef;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Generation;
-import io.siterecovery.failover.core.messages.Commands;
+import io.siterecovery.failover.core.messages.DrbdTool;
 import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
@@ -57,13 +57,13 @@ public record DrbdCommand(
   }
 
   public static String forcePromotion(NodeReport replica) {
-    return text(replica, Commands.drbdForcePromote(resource(replica)));
+    return text(replica, tool(replica).forcePromote());
   }
 
   /** Stands in for a command that the agent's guard refuses in this state. */
   private static String inspection(NodeReport replica, String what) {
     return "on %s, which must not be %s: %s"
-        .formatted(replica.node(), what, Commands.drbdStatus(resource(replica)));
+        .formatted(replica.node(), what, tool(replica).status());
   }
 
   /** Without a quorum option, DRBD would let a VM start from the older data on this node. */
@@ -73,27 +73,21 @@ public record DrbdCommand(
         Optional.empty(),
         Optional.empty(),
         Expected.NOTHING,
-        "on %s, which has older data: %s"
-            .formatted(replica.node(), Commands.drbdDown(resource(replica))));
+        "on %s, which has older data: %s".formatted(replica.node(), tool(replica).down()));
   }
 
   public static DrbdCommand demote(NodeReport replica) {
-    return local(replica, DrbdAction.DEMOTE, Commands.drbdDemote(resource(replica)));
+    return local(replica, DrbdAction.DEMOTE, tool(replica).demote());
   }
 
   /** Fails the suspended requests, none of which was acknowledged, so that the VM can stop. */
   static DrbdCommand release(NodeReport replica) {
-    return local(
-        replica, DrbdAction.RELEASE_FROZEN_SOURCE, Commands.drbdForceDemote(resource(replica)));
+    return local(replica, DrbdAction.RELEASE_FROZEN_SOURCE, tool(replica).forceDemote());
   }
 
   static DrbdCommand reconnect(NodeReport replica, Peer peer) {
     return toward(
-        replica,
-        peer,
-        DrbdAction.RECONNECT,
-        Expected.NOTHING,
-        Commands.drbdReconnect(resource(replica), peer.name()));
+        replica, peer, DrbdAction.RECONNECT, Expected.NOTHING, tool(replica).reconnect(peer));
   }
 
   static DrbdCommand verify(NodeReport replica, Peer peer, long startBytes) {
@@ -102,7 +96,7 @@ public record DrbdCommand(
         peer,
         DrbdAction.VERIFY,
         Expected.verified(startBytes),
-        Commands.drbdVerify(resource(replica), peer.name(), startBytes));
+        tool(replica).verify(peer, startBytes));
   }
 
   /** Overwrites the peer's blocks that either end has marked out of sync. */
@@ -115,12 +109,7 @@ public record DrbdCommand(
           expected,
           inspection(replica, "copied from while its disk is not UpToDate"));
     }
-    return toward(
-        replica,
-        peer,
-        DrbdAction.RESYNC,
-        expected,
-        Commands.drbdResync(resource(replica), peer.name()));
+    return toward(replica, peer, DrbdAction.RESYNC, expected, tool(replica).resync(peer));
   }
 
   /** Each end may have writes that the other lacks, so an administrator picks one of them. */
@@ -130,18 +119,12 @@ public record DrbdCommand(
         Optional.empty(),
         Optional.empty(),
         Expected.NOTHING,
-        "on %s, only to keep its data: %s"
-            .formatted(replica.node(), Commands.drbdResync(resource(replica), peer.name())));
+        "on %s, only to keep its data: %s".formatted(replica.node(), tool(replica).resync(peer)));
   }
 
   /** Ends {@code StandAlone} toward one peer. */
   static DrbdCommand connect(NodeReport replica, Peer peer) {
-    return toward(
-        replica,
-        peer,
-        DrbdAction.CONNECT,
-        Expected.NOTHING,
-        Commands.drbdConnect(resource(replica), peer.name()));
+    return toward(replica, peer, DrbdAction.CONNECT, Expected.NOTHING, tool(replica).connect(peer));
   }
 
   /** Replaces this node's changes with the peer's data, if both still have these generations. */
@@ -152,7 +135,7 @@ public record DrbdCommand(
         peer,
         DrbdAction.DISCARD_DIVERGED_DATA,
         Expected.diverged(own, peers),
-        Commands.drbdDiscard(resource(replica)));
+        tool(replica).discard(replica.state().peers()));
   }
 
   static DrbdCommand discardManually(NodeReport replica) {
@@ -161,7 +144,7 @@ public record DrbdCommand(
         Optional.empty(),
         Optional.empty(),
         Expected.NOTHING,
-        text(replica, Commands.drbdDiscard(resource(replica))));
+        text(replica, tool(replica).discard(replica.state().peers())));
   }
 
   public boolean dropsLink() {
@@ -221,8 +204,8 @@ public record DrbdCommand(
         text(replica, command));
   }
 
-  private static String resource(NodeReport replica) {
-    return replica.state().resource();
+  private static DrbdTool tool(NodeReport replica) {
+    return new DrbdTool(replica.state().resource());
   }
 
   private static String text(NodeReport replica, String command) {

@@ -104,7 +104,7 @@ public record Diagnosis(
     DrbdVersions.warning(modules.versions()).ifPresent(warnings::add);
     if (!modules.inOtherNetwork().isEmpty()) {
       warnings.add(
-          "node agents cannot repair a split brain on %s, because DRBD uses another network namespace there. Run the agents and the LINSTOR satellites with hostNetwork: true"
+          "node agents cannot repair a split brain on %s, because DRBD uses another network namespace there. Run the agents, and the pods that set DRBD up, with hostNetwork: true"
               .formatted(
                   UserText.names(
                       modules.inOtherNetwork().stream().sorted().toList(), node -> node)));

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.status;
 
+import io.siterecovery.common.OperatorModel;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.model.Finding;
@@ -45,7 +46,11 @@ final class NodeFindings {
             1,
             List.of(
                 "Power it on if you can. Until it returns or is replaced, these groups have one copy less on %s, and their planned failovers are refused"
-                    .formatted(node.site())));
+                        .formatted(node.site())
+                    + (node.replaceable()
+                        ? ""
+                        : ". If it will never return, delete its Node, and run: "
+                            + OperatorModel.PROTECT_AGAIN)));
     return Optional.of(
         node.replaceable()
             ? finding.withAction(action(Action.REPLACE_NODE, node.site(), null))

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.status;
 
 import static io.siterecovery.failover.core.status.FindingLists.items;
 
+import io.siterecovery.common.OperatorModel;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
@@ -28,7 +29,7 @@ final class SnapshotAdvice {
    * @param vms those that wait for a site which is unreachable
    */
   static Finding addTo(Finding finding, ReportedGroup group, Stream<MemberStatus> vms) {
-    List<MemberStatus> lost = vms.filter(SnapshotAdvice::hasLostDisk).toList();
+    List<MemberStatus> lost = vms.filter(vm -> hasLostDisk(vm) && canHaveSnapshots(vm)).toList();
     return finding
         .withDetails(
             Stream.concat(
@@ -66,10 +67,14 @@ final class SnapshotAdvice {
   /** For a group that cannot be recovered while its active site is still there. */
   static Stream<String> duringResync(ReportedGroup group) {
     return "Syncing".equals(group.status().syncState())
-            && group.vms().allMatch(vm -> newest(vm).isEmpty())
+            && group.vms().allMatch(vm -> newest(vm).isEmpty() && canHaveSnapshots(vm))
         ? Stream.of(
             "A replica is unusable until its resync has ended. With LINSTOR, spec.snapshots keeps an older copy to start from")
         : Stream.empty();
+  }
+
+  private static boolean canHaveSnapshots(MemberStatus vm) {
+    return items(vm.volumes()).noneMatch(disk -> OperatorModel.owns(disk.drbdResource()));
   }
 
   private static boolean hasLostDisk(MemberStatus vm) {

@@ -7,9 +7,11 @@ import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Guest;
+import io.siterecovery.simulator.world.Layout;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Replica;
+import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -19,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +31,10 @@ public final class Oracle {
 
   /** Limit for the calls per second of one process. No correct process needs more. */
   private static final int CALLS_PER_SECOND = 400;
+
+  private static final Pattern OF_LINSTOR =
+      Pattern.compile(
+          "(LINSTOR|linstor |drbdadm|Piraeus|pgctl (node replace|restore|deployment rebuild))[^\"]*");
 
   private final World world;
   private final EventQueue events;
@@ -136,6 +144,17 @@ public final class Oracle {
     rescue.landed(change);
     if (change.author().ours()) {
       isolation.called(change.author(), change.key());
+      checkAdvice(change.now());
+    }
+  }
+
+  /** AdviceFitsModel: nothing that users of the DRBD Operator read speaks of what they lack. */
+  private void checkAdvice(@Nullable Stored written) {
+    if (written != null && world.layout().access() == Layout.Access.FRONTEND) {
+      Matcher word = OF_LINSTOR.matcher(written.at("status") + " " + written.at("message"));
+      if (word.find()) {
+        found("AdviceFitsModel", written.key() + " says: " + word.group());
+      }
     }
   }
 

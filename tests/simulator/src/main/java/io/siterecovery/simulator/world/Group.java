@@ -19,6 +19,15 @@ public record Group(
     return machines.stream().map(Machine::name).toList();
   }
 
+  Group ofDrbdOperator() {
+    return new Group(
+        deployment,
+        namespace,
+        name,
+        machines.stream().map(Machine::ofDrbdOperator).toList(),
+        onQuorumCluster);
+  }
+
   public String ownershipName() {
     return namespace + "." + name;
   }

@@ -290,7 +290,7 @@ public record Layout(
     boolean remote = how.isRemote();
     return new Layout(
         deployments,
-        groups,
+        how == Access.FRONTEND ? groups.stream().map(Group::ofDrbdOperator).toList() : groups,
         remote ? 2 : eastNodes,
         remote ? 2 : westNodes,
         1,

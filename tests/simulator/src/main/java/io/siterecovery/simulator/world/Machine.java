@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.world;
 
+import io.siterecovery.common.OperatorModel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,25 @@ import org.jspecify.annotations.Nullable;
  * @param boot its position in the group's boot order; absent if the group has none
  */
 public record Machine(
-    String namespace, String name, List<String> claims, boolean runStrategy, @Nullable Boot boot) {
+    String namespace,
+    String name,
+    List<String> claims,
+    boolean runStrategy,
+    @Nullable Boot boot,
+    String resourcePrefix) {
+
+  public Machine(
+      String namespace,
+      String name,
+      List<String> claims,
+      boolean runStrategy,
+      @Nullable Boot boot) {
+    this(namespace, name, claims, runStrategy, boot, "pvc-");
+  }
+
+  Machine ofDrbdOperator() {
+    return new Machine(namespace, name, claims, runStrategy, boot, OperatorModel.RESOURCE_PREFIX);
+  }
 
   /**
    * @param dependsOn names of machines of the same boot group or an earlier one
@@ -33,7 +52,7 @@ public record Machine(
    * for all three.
    */
   public String resource(String claim) {
-    return "pvc-" + namespace + "-" + claim;
+    return resourcePrefix + namespace + "-" + claim;
   }
 
   @Override

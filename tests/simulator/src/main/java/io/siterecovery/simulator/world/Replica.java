@@ -101,6 +101,10 @@ public final class Replica {
     return site;
   }
 
+  public int nodeId() {
+    return id;
+  }
+
   public String node() {
     return node;
   }

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
+import io.siterecovery.common.OperatorModel;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
@@ -156,7 +157,7 @@ public final class ReplicaRebuild {
               .formatted(active.cluster());
       case MISSING ->
           disk(disk).filter(Disk::isOfDrbdOperator).isPresent()
-              ? "no replica; the DRBD Operator has to create it"
+              ? "no replica. To create one, run: " + OperatorModel.PROTECT_AGAIN
               : "no replica";
       case SYNCING -> syncing(disk);
       case LOST_PEERS -> "up to date, but DRBD still waits for nodes of the old cluster";
