@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.siterecovery.common.Denials;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import java.io.IOException;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiServer {
 
-  /** Ends the message of a 403. */
+  /** Ends the message of a 403 that is due to a missing permission. */
   public static final String ROLE_HINT =
       ". Ask an administrator for one of the roles in deploy/rbac-people.yaml";
 
@@ -351,8 +352,11 @@ public final class ApiServer {
                   + " expired or belongs to another cluster. Log in again, or"
                   + " get a new kubeconfig");
       case 403 ->
-          new Failure(
-              Failure.Kind.FORBIDDEN, name + ": permission denied: " + serverMessage + ROLE_HINT);
+          Denials.isByAdmission(serverMessage)
+              ? new Failure(Failure.Kind.REFUSED, name + ": " + serverMessage)
+              : new Failure(
+                  Failure.Kind.FORBIDDEN,
+                  name + ": permission denied: " + serverMessage + ROLE_HINT);
       case 404 ->
           new Failure(Failure.Kind.NOT_FOUND, name + ": " + or(serverMessage, path + " not found"));
       case 409 ->

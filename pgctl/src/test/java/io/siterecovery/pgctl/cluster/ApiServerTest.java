@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests to API servers that refuse, stall or drop connections. */
@@ -52,6 +53,29 @@ class ApiServerTest {
   @AfterEach
   void stop() {
     server.stop(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "false | pvcs \"a\" is forbidden: exceeded quota: disks, requested: requests.storage=1Gi",
+        "false | pods \"a\" is forbidden: violates PodSecurity \"restricted:latest\"",
+        "false | pods \"a\" is forbidden: unable to create new content in namespace db",
+        "false | admission webhook \"gatekeeper\" denied the request: no owner label",
+        "true | pvcs is forbidden: User \"eve\" cannot create resource \"pvcs\"",
+        "true | roles \"a\" is forbidden: user \"eve\" (groups=[]) is attempting to grant RBAC",
+        "true | only platform administrators may create a deployment"
+      })
+  void only_a_missing_permission_is_answered_with_a_role(boolean isPermission, String message) {
+    String status = JsonNodeFactory.instance.objectNode().put("message", message).toString();
+    server.createContext("/", exchange -> respond(exchange, 403, status));
+
+    assertThatThrownBy(() -> api.create("/any", JsonNodeFactory.instance.objectNode()))
+        .hasMessage(
+            isPermission
+                ? "dr: permission denied: " + message + ApiServer.ROLE_HINT
+                : "dr: " + message);
   }
 
   @Test
