@@ -48,8 +48,12 @@ public record SwappedDisks(List<String> inUse, List<String> unused) {
         .toList();
   }
 
+  /**
+   * It never advises a restart. The PVC in the spec may be blank, or be the damaged disk that a
+   * restore has replaced and that a GitOps tool has put back.
+   */
   public String describe() {
-    return "its guest still uses PVC %s, but its spec names %s. Undo that edit, or restart the VM on the new disk"
+    return "its guest still uses PVC %1$s, but its spec names %2$s, so a restart would start it on other data. Unless you want that, put %1$s back in the spec, and in Git if a GitOps tool manages the VM"
         .formatted(String.join(", ", inUse), String.join(", ", unused));
   }
 }
