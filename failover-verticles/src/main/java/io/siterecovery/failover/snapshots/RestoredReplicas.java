@@ -18,6 +18,7 @@ import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.Urgency;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -113,13 +115,18 @@ public final class RestoredReplicas implements Capability {
       return true;
     }
     Linstor state = linstor.inspect(List.of(resource));
-    List<Placement> missing =
-        Placement.parse(properties.path(Restores.PENDING_REPLICAS).asText()).stream()
-            .filter(
-                where ->
-                    state.replicas().stream()
-                        .noneMatch(one -> one.diskful() && one.node().equals(where.node())))
+    List<Placement> pending = Placement.parse(properties.path(Restores.PENDING_REPLICAS).asText());
+    List<Set<String>> sites =
+        services.views().sites().stream()
+            .map(site -> services.view().list(site.name(), ResourceKind.NODE, "").keySet())
             .toList();
+    List<Placement> missing =
+        RestoredDisks.missing(pending, state, sites)
+            .orElseThrow(
+                () ->
+                    new LinstorRefusal(
+                        "LINSTOR no longer has one of the storage pools %s. Bring a node with a pool of that name online at its site"
+                            .formatted(Placement.format(pending))));
     List<Placement> online =
         missing.stream().filter(where -> state.online().contains(where.node())).toList();
     for (Placement where : online) {
