@@ -44,6 +44,9 @@ public final class Restores {
         : List.of();
   }
 
+  /** On a restored PersistentVolume, for users: the time and the name of its snapshot. */
+  public static final String SNAPSHOT = ApiGroups.PREFIX + "restored-snapshot";
+
   /** Makes a volume in a VM's spec use another PVC. */
   public static void usePvc(ObjectNode volume, String claim) {
     if (volume.remove("dataVolume") instanceof ObjectNode source) {

@@ -2,17 +2,15 @@ package io.siterecovery.pgctl.restore;
 
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.common.Restores;
 import io.siterecovery.common.Restores.Placement;
 import io.siterecovery.common.VolumeOrigin;
-import io.siterecovery.model.ResourceKind;
-import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.cluster.LinstorClient.Definition;
 import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.cluster.LinstorClient.Volume;
+import io.siterecovery.pgctl.restore.Catalog.Nodes;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,29 +34,10 @@ import java.util.stream.Stream;
 record DiskHistory(
     VmDisk disk, String resourceGroup, List<Snapshot> snapshots, List<Placement> replicas) {
 
-  /**
-   * A property of a restored resource: {@code <namespace>/<vm>:<resource>,…}. It names its VM
-   * because a clone inherits it.
-   */
-  static final String PREDECESSORS = "Aux/siterecovery/predecessors";
-
   private static final int MAX_PREDECESSORS = 30;
 
-  /**
-   * @param nodes those of the VM's site
-   */
-  static List<DiskHistory> read(
-      ProtectedVm vm, List<VmDisk> disks, LinstorClient linstor, Set<String> nodes) {
-    List<JsonNode> contents = contents(vm);
-    return disks.stream().map(disk -> read(vm, disk, contents, linstor, nodes)).toList();
-  }
-
-  private static DiskHistory read(
-      ProtectedVm vm,
-      VmDisk disk,
-      List<JsonNode> contents,
-      LinstorClient linstor,
-      Set<String> nodes) {
+  static DiskHistory read(
+      ProtectedVm vm, VmDisk disk, List<VmSnapshot> recorded, LinstorClient linstor, Nodes nodes) {
     Definition current =
         linstor
             .definition(disk.resource())
@@ -75,11 +54,8 @@ record DiskHistory(
             });
     Optional<String> member = member(linstor.volumes(disk.resource()), disk);
     Set<String> resources = new LinkedHashSet<>(List.of(disk.resource()));
-    String recorded = current.properties().path(PREDECESSORS).asText();
-    if (recorded.startsWith(key(vm))) {
-      resources.addAll(List.of(recorded.substring(key(vm).length()).split(",", -1)));
-    }
-    savedByKubeVirt(contents, disk)
+    resources.addAll(Restores.predecessors(current.properties(), vm.namespace(), vm.name()));
+    savedByKubeVirt(vm, recorded, disk)
         .filter(
             resource -> !resources.contains(resource) && isOf(vm.namespace(), resource, linstor))
         .limit(MAX_PREDECESSORS)
@@ -93,40 +69,30 @@ record DiskHistory(
             .flatMap(resource -> linstor.snapshots(resource).stream())
             .filter(
                 snapshot -> member.isPresent() && member(snapshot.volumes(), disk).equals(member))
-            // Another deployment in the same LINSTOR may have a namespace of the same name.
             .filter(
                 snapshot ->
                     snapshot.nodes().stream()
-                        .anyMatch(node -> nodes.contains(node) || isOn(node, replicas)))
+                        .anyMatch(node -> isOfDeployment(node, nodes, replicas)))
             .sorted(Comparator.comparing(Snapshot::at))
             .toList(),
         replicas);
+  }
+
+  /** Whether a snapshot of the disk's resource, or of a predecessor, has the disk's volume. */
+  static boolean isIn(Snapshot snapshot, VmDisk disk, LinstorClient linstor) {
+    return member(snapshot.volumes(), disk).equals(member(linstor.volumes(disk.resource()), disk));
   }
 
   private static Optional<String> member(Map<Integer, Volume> volumes, VmDisk disk) {
     return Optional.ofNullable(volumes.get(disk.number())).map(Volume::member);
   }
 
-  /** A VirtualMachineRestore replaces a disk too, and leaves only these objects as a trace. */
-  private static List<JsonNode> contents(ProtectedVm vm) {
-    try {
-      return vm.api().list(ResourceKind.VM_SNAPSHOT_CONTENT, vm.namespace()).stream()
-          .filter(
-              one -> one.at("/spec/source/virtualMachine/metadata/name").asText().equals(vm.name()))
-          .toList();
-    } catch (Failure e) {
-      if (e.kind() != Failure.Kind.NOT_FOUND) {
-        throw e;
-      }
-      return List.of();
-    }
-  }
-
-  private static Stream<String> savedByKubeVirt(List<JsonNode> contents, VmDisk disk) {
-    return contents.stream()
-        .flatMap(content -> content.at("/spec/volumeBackups").valueStream())
-        .filter(backup -> backup.path("volumeName").asText().equals(disk.name()))
-        .map(backup -> backup.at("/persistentVolumeClaim/spec/volumeName").asText())
+  /** A VirtualMachineRestore or an edit replaces a disk too, and leaves no other trace. */
+  private static Stream<String> savedByKubeVirt(
+      ProtectedVm vm, List<VmSnapshot> recorded, VmDisk disk) {
+    return recorded.stream()
+        .filter(one -> one.vm().equals(vm.name()))
+        .flatMap(one -> Stream.ofNullable(one.volumes().get(disk.name())))
         .filter(name -> name.matches("\\w[\\w-]{1,47}"))
         .distinct();
   }
@@ -154,7 +120,7 @@ record DiskHistory(
         .toList();
   }
 
-  /** The value of {@link #PREDECESSORS} for the disk that replaces this one. */
+  /** The value of {@link Restores#PREDECESSORS} for the disk that replaces this one. */
   String lineage(ProtectedVm vm) {
     return Stream.concat(
             Stream.of(disk.resource()), snapshots.reversed().stream().map(Snapshot::resource))
@@ -164,16 +130,30 @@ record DiskHistory(
   }
 
   /**
-   * The node to restore on: preferably one at the VM's site that has the current disk.
-   *
-   * @param nodes those of the VM's site
+   * Lets an existing disk, which is about to replace this one, list this one's snapshots beside its
+   * own.
    */
-  Optional<String> node(Snapshot snapshot, Set<String> nodes, List<String> online) {
-    return snapshot.nodes().stream()
-        .filter(node -> online.contains(node) && (nodes.contains(node) || isOn(node, replicas)))
-        .max(
-            Comparator.<String, Boolean>comparing(nodes::contains)
-                .thenComparing(node -> isOn(node, replicas)));
+  void passOn(ProtectedVm vm, DiskHistory next, LinstorClient linstor) {
+    List<Snapshot> both =
+        Stream.concat(snapshots.stream(), next.snapshots.stream())
+            .sorted(Comparator.comparing(Snapshot::at))
+            .toList();
+    String lineage = new DiskHistory(disk, resourceGroup, both, replicas).lineage(vm);
+    linstor.changeProperties(
+        next.disk.resource(), Map.of(Restores.PREDECESSORS, lineage), List.of());
+  }
+
+  boolean hasReplicaOn(String node) {
+    return isOn(node, replicas);
+  }
+
+  boolean isOfDeployment(String node, Nodes nodes) {
+    return isOfDeployment(node, nodes, replicas);
+  }
+
+  /** Another deployment in the same LINSTOR may have a namespace of the same name. */
+  private static boolean isOfDeployment(String node, Nodes nodes, List<Placement> replicas) {
+    return nodes.here().contains(node) || nodes.there().contains(node) || isOn(node, replicas);
   }
 
   private static boolean isOn(String node, List<Placement> replicas) {

@@ -9,9 +9,11 @@ import io.siterecovery.common.Restores;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.ForeignMarks;
 import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Objects;
@@ -22,6 +24,9 @@ record NewDisk(VmDisk old, Snapshot snapshot, String resource) {
 
   private static final DateTimeFormatter MINUTE =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmm", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** LINSTOR rounds the size of a volume up, at most to this. */
+  private static final long ROUNDING_BYTES = 4L << 20;
 
   String claim() {
     String base = old.claim().replaceFirst("-\\d{8}-\\d{4}-\\p{XDigit}{4}$", "");
@@ -39,8 +44,9 @@ record NewDisk(VmDisk old, Snapshot snapshot, String resource) {
     return old.number() == 0 ? resource : resource + separator + old.number();
   }
 
-  boolean isAbsent(ProtectedVm vm) {
-    return existingPvc(vm).isEmpty() && existingVolume(vm).isEmpty();
+  /** Whether an interrupted command has left nothing but a PersistentVolume that is still free. */
+  boolean isUnclaimed(ProtectedVm vm) {
+    return existingPvc(vm).isEmpty() && isResumable(vm);
   }
 
   /** Whether an interrupted command has left nothing, or only what this one would create. */
@@ -62,18 +68,39 @@ record NewDisk(VmDisk old, Snapshot snapshot, String resource) {
     return vm.api().find(vm.path(ResourceKind.PERSISTENT_VOLUME, volumeName()));
   }
 
-  void create(ProtectedVm vm) {
-    String size = size();
-    createIfMissing(vm, ResourceKind.PERSISTENT_VOLUME, volume(vm, size));
-    createIfMissing(vm, ResourceKind.PERSISTENT_VOLUME_CLAIM, pvc(vm, size));
+  void createVolume(ProtectedVm vm) {
+    createIfMissing(vm, ResourceKind.PERSISTENT_VOLUME, volume(vm, size()));
   }
 
-  /** The disk may have been expanded since the snapshot. */
-  private String size() {
+  void createPvc(ProtectedVm vm) {
+    try {
+      createIfMissing(vm, ResourceKind.PERSISTENT_VOLUME_CLAIM, pvc(vm, size()));
+    } catch (Failure e) {
+      throw e.sentence().contains("exceeded quota")
+          ? ProtectedVm.refusal(
+              e.sentence()
+                  + ". A restore needs room for new PVCs beside the current ones. Raise that quota, and run this command again")
+          : e;
+    }
+  }
+
+  /** Its part of a {@link RestoreEvent}. */
+  String described() {
+    return RestoreEvent.disk(old.name(), old.claim(), claim(), origin());
+  }
+
+  private String origin() {
+    return "%s (%s of %s in LINSTOR)"
+        .formatted(
+            snapshot.at().truncatedTo(ChronoUnit.SECONDS), snapshot.name(), snapshot.resource());
+  }
+
+  /** The disk may have been expanded since the snapshot, or be its smaller predecessor. */
+  String size() {
     String current = old.pv().at("/spec/capacity/storage").asText();
     long bytes = Quantity.getAmountInBytes(new Quantity(current)).longValue();
     long kib = Objects.requireNonNull(snapshot.volumes().get(old.number())).sizeKib();
-    return bytes <= kib * 1024 ? current : kib + "Ki";
+    return bytes <= kib * 1024 && kib * 1024 < bytes + ROUNDING_BYTES ? current : kib + "Ki";
   }
 
   private ObjectNode volume(ProtectedVm vm, String size) {
@@ -88,6 +115,7 @@ record NewDisk(VmDisk old, Snapshot snapshot, String resource) {
         "persistentVolumeReclaimPolicy", reclaimPolicy(vm, spec.path("storageClassName").asText()));
     pv.withObject("/metadata/annotations")
         .put(Restores.RESTORED_FROM, old.claim())
+        .put(Restores.SNAPSHOT, origin())
         .set("pv.kubernetes.io/provisioned-by", spec.at("/csi/driver"));
     return pv;
   }

@@ -80,7 +80,7 @@ record NewResource(List<DiskHistory> histories, Snapshot snapshot, String node, 
   private boolean isAvailable(ProtectedVm vm, LinstorClient linstor) {
     Optional<Definition> definition = linstor.definition(resource);
     return definition.isEmpty()
-        ? disks().stream().allMatch(disk -> disk.isAbsent(vm))
+        ? disks().stream().allMatch(disk -> disk.isUnclaimed(vm))
         : definition.get().properties().has(UNUSED)
             && disks().stream().allMatch(disk -> disk.isResumable(vm));
   }
@@ -91,6 +91,8 @@ record NewResource(List<DiskHistory> histories, Snapshot snapshot, String node, 
 
   void create(ProtectedVm vm, LinstorClient linstor) {
     DiskHistory old = histories.getFirst();
+    // They come first, so that pgctl status finds whatever an abandoned restore leaves in LINSTOR.
+    disks().forEach(disk -> disk.createVolume(vm));
     if (linstor.definition(resource).isEmpty()) {
       linstor.createDefinition(resource, old.resourceGroup(), Map.of(UNUSED, "true"));
     }
@@ -111,12 +113,12 @@ record NewResource(List<DiskHistory> histories, Snapshot snapshot, String node, 
             vm.namespace(),
             VolumeOrigin.CLAIM,
             disks().getFirst().claim(),
-            DiskHistory.PREDECESSORS,
+            Restores.PREDECESSORS,
             old.lineage(vm),
             Restores.PENDING_REPLICAS,
             Placement.format(old.replicas())),
         List.of(TWO_PRIMARIES));
-    disks().forEach(disk -> disk.create(vm));
+    disks().forEach(disk -> disk.createPvc(vm));
   }
 
   /** Must come before anything can write to the disk. */

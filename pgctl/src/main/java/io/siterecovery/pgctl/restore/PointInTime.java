@@ -67,7 +67,13 @@ record PointInTime(Optional<Instant> before) {
                   .map(one -> one.time().toString())
                   .collect(Collectors.joining(" and ")));
     }
-    RestorePoint point = earlier.getLast();
+    // Two points of the same second have the same name.
+    RestorePoint point =
+        earlier.reversed().stream()
+            .filter(one -> one.time().equals(earlier.getLast().time()))
+            .filter(one -> one.lacking(disks).isEmpty())
+            .findFirst()
+            .orElse(earlier.getLast());
     List<String> lacking = point.lacking(disks);
     if (!lacking.isEmpty()) {
       throw refusal(

@@ -16,18 +16,25 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A protected VM at the site where a restore takes place: the active site, or else the one that is
  * still reachable.
  *
+ * @param other the other site, if it has responded
  * @param object the VirtualMachine as it was when the command began
  * @param token the newest that the VM has at either site
  * @param ownership is on the quorum cluster, so it is right even if a site's own status is old
  */
 record ProtectedVm(
-    Site site, JsonNode object, Zone zone, FencingAnnotation token, GroupOwnershipSpec ownership) {
+    Site site,
+    Optional<Site> other,
+    JsonNode object,
+    Zone zone,
+    FencingAnnotation token,
+    GroupOwnershipSpec ownership) {
 
   private record Copy(Site site, JsonNode vm, FencingAnnotation token) {}
 
@@ -57,7 +64,9 @@ record ProtectedVm(
             .filter(copy -> copy.site().name().equals(home(ownership.get().holder())))
             .findFirst()
             .orElse(copies.getFirst());
-    return new ProtectedVm(chosen.site(), chosen.vm(), zone.get(), token, ownership.get());
+    Optional<Site> other =
+        copies.stream().filter(copy -> !copy.equals(chosen)).map(Copy::site).findFirst();
+    return new ProtectedVm(chosen.site(), other, chosen.vm(), zone.get(), token, ownership.get());
   }
 
   /** An interrupted failover leaves a group with its source. */
@@ -171,6 +180,15 @@ record ProtectedVm(
   /** The path of an object in the VM's namespace, or of a cluster-scoped one. */
   String path(ResourceKind kind, String name) {
     return ApiServer.path(kind, namespace(), name);
+  }
+
+  /** Empty if that site cannot be read, because a restore must work without it. */
+  <T> Optional<T> atOtherSite(Function<ApiServer, T> read) {
+    try {
+      return other.map(Site::api).map(read);
+    } catch (Failure _) {
+      return Optional.empty();
+    }
   }
 
   String otherSite() {

@@ -2,8 +2,11 @@ package io.siterecovery.pgctl.restore;
 
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.common.Restores;
 import io.siterecovery.model.UserText;
+import io.siterecovery.pgctl.cluster.ApiServer;
+import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.connection.Connection;
@@ -24,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What {@code pgctl restore} does and says for one VM, once the command line has been read. */
 final class Restore {
@@ -44,57 +48,21 @@ final class Restore {
     this.timeout = timeout;
   }
 
-  /** The snapshots of some disks, and what is needed to tell where they can be restored. */
-  private record Catalog(
-      LinstorClient linstor, List<DiskHistory> disks, Set<String> nodes, List<String> online) {
-
-    List<String> names() {
-      return disks.stream().map(one -> one.disk().name()).toList();
-    }
-
-    List<RestorePoint> points() {
-      return RestorePoint.of(
-          disks.stream()
-              .collect(Collectors.toMap(one -> one.disk().name(), DiskHistory::snapshots)));
-    }
-
-    Optional<String> node(DiskHistory disk, RestorePoint point) {
-      return Optional.ofNullable(point.snapshots().get(disk.disk().name()))
-          .flatMap(snapshot -> disk.node(snapshot, nodes, online));
-    }
-  }
-
   Outcome list(List<VmDisk> disks) {
-    Catalog catalog = catalog(disks);
-    List<RestorePoint> points = catalog.points();
-    if (points.isEmpty()) {
+    Catalog catalog = Catalog.read(vm, disks, linstor());
+    if (catalog.points().isEmpty()) {
       terminal.println(noSnapshots());
       return Outcome.SUCCEEDED;
     }
-    Table table = new Table("TIME", "AGE", "DISKS", "STATUS");
-    for (RestorePoint point : points.reversed()) {
-      List<String> lacking = point.lacking(catalog.names());
-      boolean isOnline =
-          catalog.disks().stream().allMatch(disk -> catalog.node(disk, point).isPresent());
-      table.row(
-          point.time().toString(),
-          Timestamps.ago(point.time()),
-          point.snapshots().size()
-              + "/"
-              + disks.size()
-              + point.apart().map(", "::concat).orElse(""),
-          !lacking.isEmpty()
-              ? "Lacks " + String.join(", ", lacking)
-              : isOnline ? "Ready" : "Offline");
-    }
-    table.lines().forEach(terminal::println);
+    PointList list = new PointList(catalog, vm.site().name(), vm.otherSite());
+    list.lines().forEach(terminal::println);
     terminal.println("");
-    terminal.println("To restore one, run: " + command("--at TIME"));
+    terminal.println(
+        "To restore one, run: " + command(list.options(VmDisk.claims(vm.object()).size())));
     return Outcome.SUCCEEDED;
   }
 
   Outcome restore(List<VmDisk> disks, PointInTime at, boolean copyOnly) {
-    VmDisk.requireWholeGroups(vm, disks);
     boolean recovers = !copyOnly && vm.isStranded();
     if (recovers) {
       vm.requireIdle(clusters);
@@ -102,17 +70,26 @@ final class Restore {
     } else if (!copyOnly) {
       requireSwitchable(disks);
     }
-    Catalog catalog = catalog(disks);
+    LinstorClient linstor = linstor();
+    Catalog catalog = Catalog.read(vm, disks, linstor);
     List<RestorePoint> points = catalog.points();
     if (points.isEmpty()) {
       throw refusal(noSnapshots());
     }
     RestorePoint point = at.select(points, catalog.names());
-    List<NewResource> resources = plan(catalog, point);
+    VmDisk.requireWholeGroups(
+        vm,
+        disks,
+        other ->
+            disks.stream()
+                .filter(disk -> disk.resource().equals(other.resource()))
+                .flatMap(disk -> Stream.ofNullable(point.snapshots().get(disk.name())))
+                .anyMatch(snapshot -> DiskHistory.isIn(snapshot, other, linstor)));
+    List<NewResource> resources = plan(catalog, point, linstor);
     List<NewDisk> fresh = resources.stream().flatMap(one -> one.disks().stream()).toList();
-    LinstorClient linstor = catalog.linstor();
     Runnable markUsed = () -> resources.forEach(one -> one.markUsed(linstor));
     preview(fresh, point);
+    describe(catalog, point);
     if (recovers) {
       return new SnapshotRecovery(clusters, vm, point, fresh)
           .run(
@@ -131,8 +108,10 @@ final class Restore {
     }
     create(resources, linstor);
     Map<String, String> claims = claims(fresh, NewDisk::claim);
+    List<String> described = fresh.stream().map(NewDisk::described).toList();
     if (copyOnly) {
       markUsed.run();
+      RestoreEvent.COPIED.write(vm, terminal, described);
       terminal.println(
           "Attach these PVCs to another VM or a pod on %s. Delete them when you are done."
               .formatted(vm.site().name()));
@@ -141,7 +120,7 @@ final class Restore {
       }
       return Outcome.SUCCEEDED;
     }
-    return switchDisks(claims, markUsed);
+    return switchDisks(claims, markUsed, RestoreEvent.RESTORED, described);
   }
 
   private void create(List<NewResource> resources, LinstorClient linstor) {
@@ -178,13 +157,42 @@ final class Restore {
     if (Set.copyOf(after.values()).size() < after.size()) {
       throw refusal("two disks of VM %s would have the same PVC".formatted(vm.name()));
     }
-    requireSwitchable(VmDisk.read(vm, claims));
+    List<VmDisk> next = VmDisk.read(vm, claims);
+    requireSwitchable(next);
     Table table = new Table("DISK", "CURRENT PVC", "NEW PVC");
     claims.forEach((disk, claim) -> table.row(disk, current.getOrDefault(disk, ""), claim));
     table.lines().forEach(terminal::println);
     terminal.println("");
     terminal.sentence("", "", effect());
-    return isConfirmed() ? switchDisks(claims, () -> {}) : Outcome.REFUSED;
+    if (!isConfirmed()) {
+      return Outcome.REFUSED;
+    }
+    next.forEach(disk -> keepHistory(current.getOrDefault(disk.name(), ""), disk));
+    List<String> described =
+        next.stream()
+            .map(
+                disk ->
+                    RestoreEvent.disk(
+                        disk.name(),
+                        current.getOrDefault(disk.name(), ""),
+                        disk.claim(),
+                        disk.pv().at("/metadata/annotations").path(Restores.SNAPSHOT).asText()))
+            .toList();
+    return switchDisks(claims, () -> {}, RestoreEvent.SWITCHED, described);
+  }
+
+  /** Going back needs neither LINSTOR's API nor the current disk, so this must not prevent it. */
+  private void keepHistory(String claim, VmDisk next) {
+    try {
+      LinstorClient linstor = linstor();
+      VmDisk current = VmDisk.read(vm, Map.of(next.name(), claim)).getFirst();
+      List<DiskHistory> both = Catalog.read(vm, List.of(current, next), linstor).disks();
+      both.getFirst().passOn(vm, both.getLast(), linstor);
+    } catch (Failure e) {
+      terminal.warning(
+          "After the switch, --list may lack the snapshots of PVC %s: %s"
+              .formatted(claim, e.sentence().replace(ApiServer.ROLE_HINT, "")));
+    }
   }
 
   private void requireSwitchable(List<VmDisk> disks) {
@@ -193,25 +201,23 @@ final class Restore {
     VmDisk.requireUnshared(vm, disks);
   }
 
-  private Catalog catalog(List<VmDisk> disks) {
-    LinstorClient linstor = new ReplicaRepair(clusters, vm.zone()).linstor();
-    List<String> online = linstor.onlineNodes();
-    Set<String> nodes = ReplicaRepair.nodesOf(vm.api());
-    return new Catalog(linstor, DiskHistory.read(vm, disks, linstor, nodes), nodes, online);
+  private LinstorClient linstor() {
+    return new ReplicaRepair(clusters, vm.zone()).linstor();
   }
 
-  private List<NewResource> plan(Catalog catalog, RestorePoint point) {
+  private List<NewResource> plan(Catalog catalog, RestorePoint point, LinstorClient linstor) {
     return catalog.disks().stream()
         .collect(
             Collectors.groupingBy(
                 one -> one.disk().resource(), LinkedHashMap::new, Collectors.toList()))
         .values()
         .stream()
-        .map(together -> plan(catalog, together, point))
+        .map(together -> plan(catalog, together, point, linstor))
         .toList();
   }
 
-  private NewResource plan(Catalog catalog, List<DiskHistory> together, RestorePoint point) {
+  private NewResource plan(
+      Catalog catalog, List<DiskHistory> together, RestorePoint point, LinstorClient linstor) {
     DiskHistory disk = together.getFirst();
     Snapshot snapshot = Objects.requireNonNull(point.snapshots().get(disk.disk().name()));
     String node =
@@ -222,7 +228,7 @@ final class Restore {
                     refusal(
                         "the snapshot of disk %s is only on %s, which LINSTOR cannot reach. Choose another time, or bring that node back"
                             .formatted(disk.disk().name(), String.join(", ", snapshot.nodes()))));
-    return NewResource.plan(vm, together, snapshot, node, catalog.linstor());
+    return NewResource.plan(vm, together, snapshot, node, linstor);
   }
 
   private void preview(List<NewDisk> fresh, RestorePoint point) {
@@ -245,12 +251,32 @@ final class Restore {
                 disk.claim()));
     table.lines().forEach(terminal::println);
     terminal.println("");
-    point
-        .apart()
-        .map(
-            "These snapshots were taken %s. They match each other only if the VM was stopped, or a guest agent had frozen its file systems."
-                ::formatted)
-        .ifPresent(terminal::warning);
+  }
+
+  /** What the user cannot tell from the point's time. */
+  private void describe(Catalog catalog, RestorePoint point) {
+    Consistency consistency = catalog.consistency(point);
+    if (consistency.matches() || point.snapshots().size() == 1) {
+      terminal.sentence("", "", consistency.sentence(point.apart()));
+    } else {
+      terminal.warning(consistency.sentence(point.apart().or(() -> Optional.of("separately"))));
+    }
+    if (!catalog.sites(point, vm.site().name(), vm.otherSite()).contains(vm.site().name())) {
+      terminal.warning(
+          "%s does not have all of this snapshot, so the new disks depend on the link to %s until they are synced."
+              .formatted(vm.site().name(), vm.otherSite()));
+    }
+    List<String> present = vm.object().at("/spec/template/spec/volumes").findValuesAsText("name");
+    List<String> removed =
+        catalog.saved(point).stream()
+            // KubeVirt also saves the TPM and EFI state, which is no volume of the spec.
+            .filter(disk -> !present.contains(disk) && !disk.startsWith("persistent-state-for"))
+            .toList();
+    if (!removed.isEmpty()) {
+      terminal.warning(
+          "The VM no longer has the disk %s of this snapshot. To restore that too, add its PVC to the VM again first."
+              .formatted(UserText.names(removed, Failure::quoted)));
+    }
   }
 
   private void describeEffect(boolean copyOnly) {
@@ -279,21 +305,34 @@ final class Restore {
     return yes || terminal.confirm("Continue?");
   }
 
-  private Outcome switchDisks(Map<String, String> claims, Runnable beforeSwitch) {
+  private Outcome switchDisks(
+      Map<String, String> claims,
+      Runnable beforeSwitch,
+      RestoreEvent event,
+      List<String> described) {
     Map<String, String> previous = VmDisk.claims(vm.object());
     previous.keySet().retainAll(claims.keySet());
     return new DiskSwitch(clusters, vm, claims, timeout)
         .run(
             beforeSwitch,
             () -> {
+              event.write(vm, terminal, described);
               terminal.println("  To go back: " + switchCommand(previous));
-              claims.forEach((disk, claim) -> terminal.println(gitAdvice(disk, claim)));
+              claims.forEach(
+                  (disk, claim) -> terminal.println(gitAdvice(vm.object(), disk, claim)));
             });
   }
 
-  static String gitAdvice(String disk, String claim) {
-    return "  If the VM is in Git, change its volume %s to persistentVolumeClaim: {claimName: %s}"
-        .formatted(disk, claim);
+  /** KubeVirt rejects a VM that has a template for a DataVolume that it does not use. */
+  static String gitAdvice(JsonNode vm, String disk, String claim) {
+    String previous = VmDisk.claims(vm).getOrDefault(disk, "");
+    boolean hasTemplate =
+        vm.at("/spec/dataVolumeTemplates")
+            .valueStream()
+            .anyMatch(template -> template.at("/metadata/name").asText().equals(previous));
+    // The standby site's copy of a VM has no templates, so there Git may have one all the same.
+    return "  If the VM is in Git, change its volume %s to persistentVolumeClaim: {claimName: %s}, and remove %s from dataVolumeTemplates"
+        .formatted(disk, claim, hasTemplate ? previous : "any entry for that disk");
   }
 
   private String switchCommand(Map<String, String> claims) {

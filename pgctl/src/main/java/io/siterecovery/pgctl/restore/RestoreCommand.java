@@ -125,8 +125,9 @@ public final class RestoreCommand implements Callable<Integer> {
     if (!switchTo.isEmpty()) {
       return restore.switchTo(switchTo);
     }
-    List<VmDisk> found = VmDisk.read(vm, claims);
-    return at == null ? restore.list(found) : restore.restore(found, at, copyOnly);
+    return at == null
+        ? restore.list(VmDisk.readPossible(vm, claims, clusters.terminal()::warning))
+        : restore.restore(VmDisk.read(vm, claims), at, copyOnly);
   }
 
   private Map<String, String> selected(ProtectedVm vm) {

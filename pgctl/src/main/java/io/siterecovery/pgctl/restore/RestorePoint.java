@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,16 +28,23 @@ record RestorePoint(Map<String, Snapshot> snapshots) {
 
   private record Entry(String disk, Snapshot snapshot) {}
 
-  /** A way to divide the first snapshots into points. */
-  private record Division(List<RestorePoint> points, Duration spread) {
+  /**
+   * A way to divide the first snapshots into points.
+   *
+   * @param doubtful the number of points that nothing but their times holds together
+   */
+  private record Division(List<RestorePoint> points, int doubtful, Duration spread) {
 
     static final Comparator<Division> BEST_FIRST =
         Comparator.comparingInt((Division one) -> one.points.size())
+            .thenComparingInt(Division::doubtful)
             .thenComparing(Division::spread);
 
-    Division and(RestorePoint point) {
+    Division and(RestorePoint point, boolean isRecorded) {
       return new Division(
-          Stream.concat(points.stream(), Stream.of(point)).toList(), spread.plus(point.spread()));
+          Stream.concat(points.stream(), Stream.of(point)).toList(),
+          doubtful + (isRecorded ? 0 : 1),
+          spread.plus(point.spread()));
     }
   }
 
@@ -47,16 +55,19 @@ record RestorePoint(Map<String, Snapshot> snapshots) {
    * may be gone with its site. So only the times are left. Pairing each snapshot with its nearest
    * neighbor fails when two points follow closely: of a at 0 s, b at 6 s, a at 10 s and b at 16 s,
    * it would pair the middle two. Instead, this takes the division into the fewest points, and of
-   * those the one whose points are tightest.
+   * those the one that agrees best with the objects that are left, and whose points are tightest.
+   *
+   * @param isRecorded whether one VirtualMachineSnapshot has taken all of a point
    */
-  static List<RestorePoint> of(Map<String, List<Snapshot>> byDisk) {
+  static List<RestorePoint> of(
+      Map<String, List<Snapshot>> byDisk, Predicate<RestorePoint> isRecorded) {
     List<Entry> all =
         byDisk.entrySet().stream()
             .flatMap(disk -> disk.getValue().stream().map(one -> new Entry(disk.getKey(), one)))
             .sorted(
                 Comparator.comparing((Entry one) -> one.snapshot.at()).thenComparing(Entry::disk))
             .toList();
-    List<Division> best = new ArrayList<>(List.of(new Division(List.of(), Duration.ZERO)));
+    List<Division> best = new ArrayList<>(List.of(new Division(List.of(), 0, Duration.ZERO)));
     for (int end = 0; end < all.size(); end++) {
       Instant earliest = all.get(end).snapshot.at().minus(MAX_SPREAD);
       Map<String, Snapshot> last = new HashMap<>();
@@ -67,7 +78,8 @@ record RestorePoint(Map<String, Snapshot> snapshots) {
             || last.put(entry.disk, entry.snapshot) != null) {
           break;
         }
-        options.add(best.get(start).and(new RestorePoint(Map.copyOf(last))));
+        RestorePoint point = new RestorePoint(Map.copyOf(last));
+        options.add(best.get(start).and(point, isRecorded.test(point)));
       }
       best.add(Collections.min(options, Division.BEST_FIRST));
     }

@@ -59,6 +59,8 @@ record SnapshotRecovery(
     }
     createDisks.run();
     String failover = location.submit(request, clusters.settings());
+    RestoreEvent.RECOVERY_REQUESTED.write(
+        vm, terminal, disks.stream().map(NewDisk::described).toList());
     return new FailoverMonitor(clusters, location, request, (int) timeout.toSeconds())
         .watchToEnd(failover)
         .map(end -> report(end, summary, switchBack))
@@ -133,7 +135,8 @@ record SnapshotRecovery(
     terminal.println(
         "  If %s returns, its disks have the later writes. To go back to them once they are in sync: %s"
             .formatted(vm.otherSite(), switchBack));
-    disks.forEach(disk -> terminal.println(Restore.gitAdvice(disk.old().name(), disk.claim())));
+    disks.forEach(
+        disk -> terminal.println(Restore.gitAdvice(vm.object(), disk.old().name(), disk.claim())));
     if (outcome == Outcome.INCOMPLETE) {
       terminal.warning("Other VMs of the group are not recovered yet. Run: pgctl status");
     }

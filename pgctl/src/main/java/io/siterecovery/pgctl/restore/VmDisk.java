@@ -7,10 +7,13 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.pgctl.cluster.Failure;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A disk of a VM that LINSTOR stores.
@@ -41,12 +44,46 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
    * @throws Failure if one of them cannot be restored
    */
   static List<VmDisk> read(ProtectedVm vm, Map<String, String> claims) {
+    requireLinstor(vm);
+    return claims.entrySet().stream().map(one -> read(vm, one.getKey(), one.getValue())).toList();
+  }
+
+  /**
+   * Leaves out the disks that cannot be restored, such as one that is still being provisioned.
+   *
+   * @param leftOut gets the reason for each
+   * @throws Failure if none is left
+   */
+  static List<VmDisk> readPossible(
+      ProtectedVm vm, Map<String, String> claims, Consumer<String> leftOut) {
+    requireLinstor(vm);
+    List<VmDisk> disks = new ArrayList<>();
+    List<Failure> failures = new ArrayList<>();
+    claims.forEach(
+        (volume, claim) -> {
+          try {
+            disks.add(read(vm, volume, claim));
+          } catch (Failure e) {
+            if (e.isInconclusive()
+                || (e.kind() != Failure.Kind.REFUSED && e.kind() != Failure.Kind.NOT_FOUND)) {
+              throw e;
+            }
+            failures.add(e);
+          }
+        });
+    if (disks.isEmpty() && !failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+    failures.forEach(failure -> leftOut.accept(failure.sentence()));
+    return disks;
+  }
+
+  private static void requireLinstor(ProtectedVm vm) {
     if (vm.zone().usesOperator()) {
       throw refusal(
           "the DRBD Operator replicates the disks of VM %s, and they have no snapshots. Restore it from a backup of its guest"
               .formatted(vm.name()));
     }
-    return claims.entrySet().stream().map(one -> read(vm, one.getKey(), one.getValue())).toList();
   }
 
   private static VmDisk read(ProtectedVm vm, String volume, String claim) {
@@ -65,22 +102,28 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
     return disk;
   }
 
-  /** A disk that went back alone would leave its consistency group. */
-  static void requireWholeGroups(ProtectedVm vm, List<VmDisk> disks) {
+  /**
+   * A disk that went back alone would leave its consistency group.
+   *
+   * @param isSaved whether the snapshot has a disk. One that has joined the group since then stays
+   */
+  static void requireWholeGroups(ProtectedVm vm, List<VmDisk> disks, Predicate<VmDisk> isSaved) {
     Map<String, String> others = claims(vm.object());
     disks.forEach(disk -> others.remove(disk.name()));
     others.forEach(
         (name, claim) -> {
-          String resource = boundVolume(vm, pvc(vm, claim)).map(VmDisk::resourceOf).orElse("");
-          disks.stream()
-              .filter(disk -> disk.resource().equals(resource))
-              .findFirst()
-              .ifPresent(
-                  disk -> {
-                    throw refusal(
-                        "the disks %s and %s are in one consistency group, so they go back together. Add %s to --disk"
-                            .formatted(disk.name(), name, name));
-                  });
+          JsonNode pvc = pvc(vm, claim);
+          Optional<VmDisk> other = boundVolume(vm, pvc).map(pv -> new VmDisk(name, pvc, pv));
+          for (VmDisk disk : disks) {
+            if (other
+                .filter(one -> one.resource().equals(disk.resource()))
+                .filter(isSaved)
+                .isPresent()) {
+              throw refusal(
+                  "the disks %s and %s are in one consistency group, so they go back together. Add %s to --disk"
+                      .formatted(disk.name(), name, name));
+            }
+          }
         });
   }
 
@@ -105,6 +148,17 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
 
   /** A VM that is switched alone would no longer see the writes of the others. */
   static void requireUnshared(ProtectedVm vm, List<VmDisk> disks) {
+    Map<String, String> shared = shared(vm, disks);
+    if (!shared.isEmpty()) {
+      throw refusal(
+          "%s, so it cannot be switched for this VM alone. Leave it out with --disk, or add --copy-only"
+              .formatted(shared.values().iterator().next()));
+    }
+  }
+
+  /** The disks that other VMs have or may have too, each with a sentence that says so. */
+  static Map<String, String> shared(ProtectedVm vm, List<VmDisk> disks) {
+    Map<String, String> shared = new LinkedHashMap<>();
     List<JsonNode> all = vm.api().list(ResourceKind.VIRTUAL_MACHINE, vm.namespace());
     for (VmDisk disk : disks) {
       Optional<String> other =
@@ -114,11 +168,13 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
               .filter(name -> !name.equals(vm.name()))
               .findFirst();
       if (other.isPresent() || device(vm.object(), disk.name()).path("shareable").asBoolean()) {
-        throw refusal(
-            "PVC %s is %s, so it cannot be switched for this VM alone. Leave it out with --disk, or add --copy-only"
+        shared.put(
+            disk.name(),
+            "PVC %s is %s"
                 .formatted(disk.claim(), other.map("shared with VM "::concat).orElse("shareable")));
       }
     }
+    return shared;
   }
 
   private static JsonNode device(JsonNode vm, String volume) {
@@ -134,10 +190,6 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
   }
 
   String resource() {
-    return resourceOf(pv);
-  }
-
-  private static String resourceOf(JsonNode pv) {
     return pv.at("/spec/csi/volumeHandle").asText().split("/", 2)[0];
   }
 

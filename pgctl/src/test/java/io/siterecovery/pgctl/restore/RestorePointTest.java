@@ -30,7 +30,8 @@ class RestorePointTest {
     "0 86400, 86401, 0 86400+86401"
   })
   void snapshots_of_two_disks_are_paired_by_their_times(String root, String data, String points) {
-    assertThat(RestorePoint.of(Map.of("root", snapshots(root), "data", snapshots(data))))
+    assertThat(
+            RestorePoint.of(Map.of("root", snapshots(root), "data", snapshots(data)), _ -> false))
         .extracting(
             point ->
                 point.snapshots().values().stream()
@@ -55,7 +56,9 @@ class RestorePointTest {
 
   @Test
   void a_point_of_several_disks_says_how_far_apart_they_are() {
-    assertThat(RestorePoint.of(Map.of("root", snapshots("0 86400"), "data", snapshots("4"))))
+    assertThat(
+            RestorePoint.of(
+                Map.of("root", snapshots("0 86400"), "data", snapshots("4")), _ -> false))
         .extracting(point -> point.apart().orElse(""))
         .containsExactly("4 s apart", "");
   }
@@ -84,7 +87,7 @@ class RestorePointTest {
   private static RestorePoint select(String time, List<String> disks) {
     return new PointInTime.Reader()
         .convert(time)
-        .select(RestorePoint.of(Map.of("root", snapshots("4 40 " + (DAY + 4)))), disks);
+        .select(RestorePoint.of(Map.of("root", snapshots("4 40 " + (DAY + 4))), _ -> false), disks);
   }
 
   private static List<Snapshot> snapshots(String seconds) {

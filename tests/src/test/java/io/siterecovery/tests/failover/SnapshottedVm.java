@@ -25,6 +25,10 @@ record SnapshottedVm(FailoverWorld in, String name) {
   /** A snapshot that has the guest's writes up to a number between these two. */
   record Point(String time, long before, long after) {}
 
+  /** For the tests of restores, each of which has its own VM. */
+  static final SharedWorld.Kind<FailoverWorld> WORLD =
+      new SharedWorld.Kind<>(FailoverWorld.class, SnapshottedVm::world, _ -> {});
+
   static FailoverWorld world() {
     return new FailoverWorld(
         (folder, home, stop, boot) ->
@@ -34,11 +38,14 @@ record SnapshottedVm(FailoverWorld in, String name) {
 
   static SnapshottedVm protect(FailoverWorld in, String name, String layout) {
     in.world.addVm(NAMESPACE, name, DiskLayout.parse(layout));
-    SnapshottedVm vm = new SnapshottedVm(in, name);
-    vm.awaitRunning(in.primary);
+    return new SnapshottedVm(in, name).protect();
+  }
+
+  SnapshottedVm protect() {
+    awaitRunning(in.primary);
     in.primary.apply(group(CANONICAL, NAMESPACE, name, name));
-    vm.awaitReady(in.primary);
-    return vm;
+    awaitReady(in.primary);
+    return this;
   }
 
   void schedule(String cron, int keep) {
@@ -154,6 +161,22 @@ record SnapshottedVm(FailoverWorld in, String name) {
     return site.ok("get", "vmsnapshot", "-n", NAMESPACE, "-o", "name")
         .lines()
         .filter(line -> line.contains("/" + name + "-"))
+        .toList();
+  }
+
+  /** The PVCs that were restored from its first disk. */
+  List<String> copies() {
+    return in.primary
+        .ok(
+            "get",
+            "pvc",
+            "-n",
+            NAMESPACE,
+            "-o",
+            "name",
+            "-l",
+            "siterecovery.trilio.io/restored-from=" + name + "-disk")
+        .lines()
         .toList();
   }
 
