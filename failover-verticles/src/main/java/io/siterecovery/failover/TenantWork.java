@@ -47,6 +47,7 @@ import io.siterecovery.failover.runtime.ReconcileLoop;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantExecutor;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.snapshots.ForcedSyncs;
 import io.siterecovery.failover.snapshots.PausedWrites;
 import io.siterecovery.failover.snapshots.RestoredReplicas;
 import io.siterecovery.failover.snapshots.ScheduledSnapshots;
@@ -184,6 +185,7 @@ public final class TenantWork {
             new ScheduledSnapshots(services),
             new PausedWrites(services),
             new RestoredReplicas(services),
+            new ForcedSyncs(services),
             new InvalidGroupReports(services),
             new RecoveryRuns(services),
             new RecoveryPlans(services),

@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -207,7 +208,11 @@ final class GroupObserver {
         Optional.ofNullable(stages.all().get(group)),
         view.snapshots(group),
         RoutineWork.NONE,
-        replacedDisks(group, sites, ownership));
+        replacedDisks(group, sites, ownership),
+        replication.volumes().stream()
+            .flatMap(volume -> volume.resource().stream())
+            .filter(view.unforcedSyncs()::contains)
+            .collect(Collectors.toSet()));
   }
 
   private List<ReplacedDisk> replacedDisks(

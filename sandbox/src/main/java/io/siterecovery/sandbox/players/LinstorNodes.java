@@ -35,6 +35,11 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
 
   private final List<Consumer<String>> lostListeners = new CopyOnWriteArrayList<>();
 
+  /** Resources without ForceInitialSyncPermanent. The quickstart's classes give it to the rest. */
+  private final Set<String> unforced = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean controllerForcesSync;
+
   LinstorNodes(DrbdKernels kernels) {
     this.kernels = kernels;
   }
@@ -69,6 +74,26 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
   /** Records the {@code <namespace>/<label>} of a consistency group, which names no PVC. */
   void createdForGroup(String resource, String group) {
     origins.put(resource, Map.of("Aux/linstor.csi.linbit.com/consistency-group", group));
+  }
+
+  /** For a resource whose class or snapshot lacks ForceInitialSync. */
+  public void createdWithoutForcedSync(String resource) {
+    unforced.add(resource);
+  }
+
+  boolean forcesSync(String resource) {
+    return !unforced.contains(resource);
+  }
+
+  /**
+   * LINSTOR makes ForceInitialSync permanent when it creates a replica of any kind, and only then.
+   *
+   * @param hasProperty whether the resource definition or its class has it
+   */
+  void createdReplica(String resource, boolean hasProperty) {
+    if (hasProperty || controllerForcesSync) {
+      unforced.remove(resource);
+    }
   }
 
   void inheritTieBreaker(String original, String copy) {
@@ -111,6 +136,7 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
       Replica added = add(resource, node, false);
       added.client = true;
       added.temporary = true;
+      createdReplica(name, false);
       resource.bringUp(added);
     }
     kernels.changed(name);
@@ -142,12 +168,19 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
         refusal = forget(arguments.get(2));
       } else if (command.matches("resource create \\S+ \\S+( --storage-pool \\S+)?")) {
         refusal = create(arguments.get(2), arguments.get(3));
+      } else if (command.matches("resource create \\S+ \\S+ --drbd-diskless")) {
+        refusal = createDiskless(arguments.get(2), arguments.get(3));
+      } else if (command.matches("resource delete \\S+ \\S+")) {
+        refusal = deleteDiskless(arguments.get(2), arguments.get(3));
+      } else if (command.equals("controller set-property DrbdOptions/ForceInitialSync true")) {
+        controllerForcesSync = true;
+        refusal = Optional.empty();
       } else {
         return new Output(
             USAGE_ERROR,
             List.of(),
             List.of(
-                "the sandbox knows: linstor node lost NODE, linstor resource create NODE RESOURCE [--storage-pool POOL]"));
+                "the sandbox knows: linstor node lost NODE, linstor resource create NODE RESOURCE [--storage-pool POOL | --drbd-diskless], linstor resource delete NODE RESOURCE, linstor controller set-property DrbdOptions/ForceInitialSync true"));
       }
       resources = List.copyOf(kernels.resources.keySet());
     }
@@ -186,6 +219,23 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
     resource.event();
   }
 
+  private Optional<String> createDiskless(String node, String name) {
+    if (kernels.on(node, name).isPresent()) {
+      return Optional.of("A resource '%s' on node '%s' already exists.".formatted(name, node));
+    }
+    grant(node, name);
+    return kernels.on(node, name).isPresent()
+        ? Optional.empty()
+        : Optional.of("Resource definition '%s' or node '%s' not found.".formatted(name, node));
+  }
+
+  private Optional<String> deleteDiskless(String node, String name) {
+    revoke(node, name);
+    return kernels
+        .on(node, name)
+        .map(_ -> "The sandbox deletes only a diskless replica that was added and is not in use.");
+  }
+
   private Optional<String> create(String node, String name) {
     ReplicatedResource resource = kernels.resources.get(name);
     if (resource == null) {
@@ -204,6 +254,9 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
     }
     // LINSTOR gives a diskless resource a disk, even while it is in use.
     Replica added = present.orElseGet(() -> add(resource, node, true));
+    if (present.isEmpty()) {
+      createdReplica(name, false);
+    }
     added.diskful = true;
     added.client = false;
     added.temporary = false;

@@ -59,6 +59,9 @@ public final class LinstorRest implements ProxiedService {
   private static final String CLASS_GROUP = "sc-replicated";
   private static final String FIRST_NODE = "Linstor/Drbd/InitialUptoDateOn";
 
+  private static final String FORCE_SYNC = "DrbdOptions/ForceInitialSync";
+  private static final String FORCED_SYNC = FORCE_SYNC + "Permanent";
+
   private final DrbdWorld drbd;
   private final LinstorSnapshots snapshots;
   private final Map<String, Map<String, String>> properties = new TreeMap<>();
@@ -342,13 +345,17 @@ public final class LinstorRest implements ProxiedService {
    */
   private synchronized Response addReplica(String resource, String node) {
     String first = firstNodes.get(resource);
+    boolean hasProperty = described(resource).path("props").path(FORCE_SYNC).asBoolean();
     boolean isSound =
         first == null
-            || (described(resource).path("props").path("DrbdOptions/ForceInitialSync").asBoolean()
+            || (hasProperty
                 && drbd.resources().replicas(resource).stream()
                     .anyMatch(
                         replica -> replica.diskful() && replica.node().equalsIgnoreCase(first)));
     Response response = command(201, "resource", "create", node, resource);
+    if (response.code() == 201) {
+      drbd.linstor().createdReplica(resource, hasProperty);
+    }
     if (!isSound && response.code() == 201) {
       drbd.writes().corrupted("the new replica of %s on %s lacks data".formatted(resource, node));
     }
@@ -365,6 +372,9 @@ public final class LinstorRest implements ProxiedService {
     found.put("resource_group_name", groups.getOrDefault(resource, CLASS_GROUP));
     ObjectNode props = found.putObject("props");
     drbd.linstor().origin(resource).forEach(props::put);
+    if (drbd.resources().exists(resource) && drbd.linstor().forcesSync(resource)) {
+      props.put(FORCED_SYNC, "True");
+    }
     properties.getOrDefault(resource, Map.of()).forEach(props::put);
     return found;
   }
@@ -470,6 +480,9 @@ public final class LinstorRest implements ProxiedService {
               LinstorSnapshots.content(copy, number));
     }
     override(copy, from.properties());
+    if (!from.properties().has(FORCED_SYNC)) {
+      drbd.linstor().createdWithoutForcedSync(copy);
+    }
     firstNodes.put(copy, from.nodes().getFirst().toUpperCase(Locale.ROOT));
     drbd.resources()
         .create(

@@ -34,6 +34,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
   /** Real provisioners set this attribute too. Volumes that tests create by hand lack it. */
   private static final String IDENTITY = "storage.kubernetes.io/csiProvisionerIdentity";
 
+  private static final String PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
   private static final String PROTECTION = "kubernetes.io/pv-protection";
 
   /** Real controllers need a moment, in which clients see the volume as Terminating. */
@@ -84,7 +85,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
     if (storageClass.getProvisioner().equals(Disk.LINSTOR) && group(claim).isPresent()) {
       handle = member(claim, storageClass, node).toString();
     } else if (storageClass.getProvisioner().equals(Disk.LINSTOR) && !drbd.exists(name)) {
-      drbd.create(resource(name, List.of(bytes(claim)), storageClass, node));
+      create(name, List.of(bytes(claim)), storageClass, node);
       drbd.linstor()
           .createdFor(name, claim.getMetadata().getNamespace(), claim.getMetadata().getName());
     }
@@ -111,8 +112,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
             .toList();
     synchronized (drbd) {
       if (!drbd.exists(name)) {
-        drbd.create(
-            resource(name, members.stream().map(Provisioner::bytes).toList(), storageClass, node));
+        create(name, members.stream().map(Provisioner::bytes).toList(), storageClass, node);
         drbd.linstor().createdForGroup(name, group);
       }
     }
@@ -133,6 +133,14 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
   private static long bytes(PersistentVolumeClaim claim) {
     return Quantity.getAmountInBytes(claim.getSpec().getResources().getRequests().get("storage"))
         .longValue();
+  }
+
+  private void create(String name, List<Long> bytes, StorageClass storageClass, String node) {
+    drbd.linstor().createdWithoutForcedSync(name);
+    drbd.linstor()
+        .createdReplica(
+            name, parameter(storageClass, "forceinitialsync").filter("true"::equals).isPresent());
+    drbd.create(resource(name, bytes, storageClass, node));
   }
 
   /** The first replica is on the consumer's node, and the others at the other site. */
@@ -174,7 +182,7 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
     return new PersistentVolumeBuilder()
         .withNewMetadata()
         .withName(name)
-        .addToAnnotations("pv.kubernetes.io/provisioned-by", storageClass.getProvisioner())
+        .addToAnnotations(PROVISIONED_BY, storageClass.getProvisioner())
         .endMetadata()
         .withNewSpec()
         .withStorageClassName(storageClass.getMetadata().getName())
@@ -232,7 +240,8 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
   private boolean reclaim(PersistentVolume volume) throws IOException, InterruptedException {
     var spec = volume.getSpec();
     if (spec.getCsi() == null
-        || !spec.getCsi().getVolumeAttributes().containsKey(IDENTITY)
+        || !(spec.getCsi().getVolumeAttributes().containsKey(IDENTITY)
+            || Disk.LINSTOR.equals(volume.getMetadata().getAnnotations().get(PROVISIONED_BY)))
         || !"Delete".equals(spec.getPersistentVolumeReclaimPolicy())
         || !isIn("Released", volume)) {
       return true;

@@ -451,7 +451,7 @@ public final class GroupFindings {
     }
     if (!context.unsafeClasses().isEmpty()) {
       found.add(
-          raise(FindingType.UNSAFE_STORAGE_CLASS, "its storage class lets LINSTOR lose data")
+          raise(FindingType.UNSAFE_STORAGE_CLASS, "its storage settings let LINSTOR lose data")
               .withDetails(context.unsafeClasses()));
     }
     ifProblem(

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** A running group with network resources. Every kind is listed, unless a test says otherwise. */
@@ -120,7 +121,8 @@ abstract class NetworkScene extends GroupScene {
         Optional.empty(),
         SnapshotObservation.NONE,
         RoutineWork.NONE,
-        List.of());
+        List.of(),
+        Set.of());
   }
 
   static ObjectNode yaml(String text) {

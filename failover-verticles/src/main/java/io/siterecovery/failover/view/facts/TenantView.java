@@ -55,6 +55,7 @@ public final class TenantView {
   private final NetworkFacts network;
   private final ViewLag lag;
   private Optional<Outage.Kafka> kafkaOutage = Optional.empty();
+  private Set<String> unforcedSyncs = Set.of();
   private boolean heartbeatsAwaited;
   private boolean hasRestoredDisks;
   private long version;
@@ -244,6 +245,19 @@ public final class TenantView {
       snapshots.compute(group, (_, _) -> now.equals(SnapshotObservation.NONE) ? null : now);
       version++;
       changed.accept(new Change.Group(group));
+    }
+  }
+
+  /** The resources on which LINSTOR is known not to force the sync of a restored disk. */
+  public Set<String> unforcedSyncs() {
+    return unforcedSyncs;
+  }
+
+  public void applyUnforcedSyncs(Set<String> resources) {
+    if (!resources.equals(unforcedSyncs)) {
+      unforcedSyncs = Set.copyOf(resources);
+      version++;
+      changed.accept(new Change.Everything());
     }
   }
 

@@ -98,7 +98,15 @@ public final class Linstor {
 
   private ServiceAnswer definitions(List<String> wanted) {
     ArrayNode known = JSON.arrayNode();
-    wanted.stream().filter(this::exists).forEach(name -> known.addObject().put("name", name));
+    wanted.stream()
+        .filter(this::exists)
+        .forEach(
+            name ->
+                known
+                    .addObject()
+                    .put("name", name)
+                    .putObject("props")
+                    .put("DrbdOptions/ForceInitialSyncPermanent", "True"));
     return new ServiceAnswer(200, known);
   }
 

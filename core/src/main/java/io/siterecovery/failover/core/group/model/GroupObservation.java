@@ -47,6 +47,7 @@ import java.util.stream.Stream;
  * @param past durations of the group's earlier failovers
  * @param restrictions deployment restrictions that apply to the group
  * @param tested results of the group's existing TestFailovers
+ * @param unforcedSyncs the group's resources that LINSTOR would restore without a full sync
  */
 public record GroupObservation(
     Instant now,
@@ -69,7 +70,8 @@ public record GroupObservation(
     Optional<PlanStage> planStage,
     SnapshotObservation snapshots,
     RoutineWork routine,
-    List<ReplacedDisk> replacedDisks) {
+    List<ReplacedDisk> replacedDisks,
+    Set<String> unforcedSyncs) {
 
   /** For a group without a selector, network resources or snapshots. */
   public GroupObservation(
@@ -109,7 +111,8 @@ public record GroupObservation(
         Optional.empty(),
         SnapshotObservation.NONE,
         RoutineWork.NONE,
-        List.of());
+        List.of(),
+        Set.of());
   }
 
   /**
@@ -329,7 +332,8 @@ public record GroupObservation(
         planStage,
         snapshots,
         routine,
-        replacedDisks);
+        replacedDisks,
+        unforcedSyncs);
   }
 
   public GroupObservation withSnapshots(SnapshotObservation scheduled) {
@@ -363,7 +367,8 @@ public record GroupObservation(
         planStage,
         scheduled,
         work,
-        replacedDisks);
+        replacedDisks,
+        unforcedSyncs);
   }
 
   /** Whether one of the VMs needs the object of the finding. */

@@ -89,8 +89,29 @@ record StorageSetup(GroupObservation observed) {
                                 .formatted(observed.group(), wanted, runs)));
   }
 
-  /** The storage classes with which LINSTOR can lose data of the group, each with its fix. */
+  /** The settings with which LINSTOR can lose data of the group, each with its fix. */
   List<String> unsafeClasses() {
+    return Stream.concat(ofClasses(), ofOlderDisks()).toList();
+  }
+
+  /** A corrected class protects only the disks that are created from then on. */
+  private Stream<String> ofOlderDisks() {
+    return observed.replication().volumes().stream()
+        .flatMap(
+            volume ->
+                volume.resource().filter(observed.unforcedSyncs()::contains).stream()
+                    .map(
+                        resource ->
+                            "PVC %s/%s can come back empty from any restore but pgctl's, because its resource %s lacks %s. Mark it as \"Protect existing disks\" in docs/install/linstor.md describes"
+                                .formatted(
+                                    observed.group().namespace(),
+                                    volume.pvc(),
+                                    resource,
+                                    LinstorProperties.FORCED_SYNC)))
+        .distinct();
+  }
+
+  private Stream<String> ofClasses() {
     return observed.sites().stream()
         .flatMap(site -> site.members().stream())
         .flatMap(member -> member.disks().stream())
@@ -107,7 +128,6 @@ record StorageSetup(GroupObservation observed) {
                                         .orElse("")),
                                 storage.parameters())
                                 .stream()))
-        .distinct()
-        .toList();
+        .distinct();
   }
 }
