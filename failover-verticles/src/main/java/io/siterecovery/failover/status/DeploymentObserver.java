@@ -12,6 +12,7 @@ import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.LastCopies;
 import io.siterecovery.failover.view.Runs;
 import io.siterecovery.failover.view.UnprotectedVms;
+import io.siterecovery.failover.view.UnusedDisks;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.failover.view.facts.TypedResource;
@@ -62,6 +63,9 @@ record DeploymentObserver(
         plans,
         complete ? unprotected() : List.of(),
         complete ? new LastCopies(view, views).all() : List.of(),
+        complete && views.sites().stream().allMatch(views::known)
+            ? new UnusedDisks(view, List.of(tenant.primary(), tenant.dr())).all()
+            : List.of(),
         credentialExpiry,
         Optional.ofNullable(zone.meta().annotations().get(ApiGroups.CORDONED)),
         now);

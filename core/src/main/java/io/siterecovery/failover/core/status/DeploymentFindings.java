@@ -49,7 +49,7 @@ public final class DeploymentFindings {
           FindingType.FAILBACK_PENDING,
           "Failback pending for %s: %s",
           FindingType.UNSAFE_STORAGE_CLASS,
-          "The storage classes of %s let LINSTOR lose data: %s",
+          "The storage settings of %s let LINSTOR lose data: %s",
           FindingType.REPLICATION_MISMATCH,
           "DRBD does not replicate %s as was asked for: %s",
           FindingType.CONFIRMATION_NEEDED,
@@ -116,12 +116,20 @@ public final class DeploymentFindings {
     state.plans().forEach((name, plan) -> ofPlan(name, plan).ifPresent(found::add));
     found.addAll(ofDeployment());
     found.addAll(LastCopy.findings(state.lastCopies()));
+    // During an incident, a disk that no VM uses may be the way out.
+    if (state.areSitesHealthy() && found.stream().noneMatch(DeploymentFindings::isCritical)) {
+      UnusedDisk.finding(state.unusedDisks()).ifPresent(found::add);
+    }
     return found.stream()
         .collect(Collectors.groupingBy(Finding::reason, LinkedHashMap::new, Collectors.toList()))
         .values()
         .stream()
         .flatMap(same -> bounded(same).stream())
         .toList();
+  }
+
+  private static boolean isCritical(Finding finding) {
+    return finding.severity().equals(Finding.CRITICAL);
   }
 
   private List<Finding> ofGroup(ReportedGroup group) {

@@ -43,6 +43,7 @@ public record DeploymentState(
     Map<String, RecoveryPlanStatus> plans,
     List<Subject> unprotected,
     List<LastCopy> lastCopies,
+    List<UnusedDisk> unusedDisks,
     Map<String, Instant> credentialExpiry,
     Optional<String> cordoned,
     Instant now) {

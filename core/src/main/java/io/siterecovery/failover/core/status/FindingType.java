@@ -88,7 +88,8 @@ enum FindingType {
   FAILBACK_PENDING("FailbackPending", Finding.INFO, Trait.SYMPTOM),
   LOST_FOR_GOOD("LostForGood", Finding.INFO),
   CONFIRMATION_NEEDED("ConfirmationNeeded", Finding.INFO, Trait.SYMPTOM),
-  NEVER_TESTED("NeverTested", Finding.INFO, Trait.SYMPTOM);
+  NEVER_TESTED("NeverTested", Finding.INFO, Trait.SYMPTOM),
+  UNUSED_DISKS("UnusedDisks", Finding.INFO);
 
   private enum Trait {
     /** The group is not ready, and neither is a plan that includes it. */

@@ -44,6 +44,7 @@ class DeploymentFindingsTest {
   private final ObjectNode web = group("web");
   private final Map<String, List<DownNode>> downNodes = new HashMap<>();
   private final Map<String, Instant> expiry = new HashMap<>();
+  private final List<UnusedDisk> unused = new ArrayList<>();
   private final List<ReplacedDisk> replaced = new ArrayList<>();
   private Instant now = START;
   private @Nullable Instant sitesSince;
@@ -384,6 +385,23 @@ class DeploymentFindingsTest {
   }
 
   @Test
+  void an_unused_disk_is_listed_with_its_commands_but_not_during_an_incident() {
+    Finding.Subject pvc = new Finding.Subject("PersistentVolumeClaim", "shop", "root");
+    unused.add(
+        new UnusedDisk(
+            List.of(
+                new UnusedDisk.Volume("east", "pv", pvc, UnusedDisk.Claim.DELETED, false),
+                new UnusedDisk.Volume("west", "pv", pvc, UnusedDisk.Claim.EXISTS, true))));
+    assertThat(reasons()).containsExactly("UnusedDisks");
+    assertThat(findings().getFirst().details().getLast())
+        .isEqualTo(
+            "To free shop/root, run on west: kubectl delete pvc root -n shop && kubectl delete pv pv; then on east: kubectl patch pv pv --type merge -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'");
+
+    verdicts.put("east", "LinkDown");
+    assertThat(reasons()).doesNotContain("UnusedDisks");
+  }
+
+  @Test
   void a_cut_link_is_one_finding_which_says_that_the_vms_run() {
     verdicts.put("east", "LinkDown");
     web.put("replicationHealth", "Degraded").put("syncState", "OutOfSync");
@@ -474,6 +492,7 @@ class DeploymentFindingsTest {
             Map.of(),
             List.of(),
             List.of(),
+            unused,
             expiry,
             Optional.empty(),
             now));
