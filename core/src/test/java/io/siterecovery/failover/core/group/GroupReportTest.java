@@ -84,6 +84,17 @@ class GroupReportTest extends GroupScene {
   }
 
   @Test
+  void a_new_group_has_not_failed_because_its_vms_run_at_the_other_site() {
+    ownership = Optional.of(Ownership.unclaimed());
+    source.exists = false;
+    target.up().copied = true;
+    assertThat(statuses()).hasSize(2).noneMatch(write -> "Failed".equals(write.status().state()));
+
+    target.claimPhase = "Lost";
+    assertThat(statuses()).allMatch(write -> "Failed".equals(write.status().state()));
+  }
+
+  @Test
   void a_group_that_is_being_started_where_it_was_granted_is_no_failed_one() {
     source.down().marked(AT_TARGET).fenced(AT_TARGET);
     target.marked(AT_TARGET).copied = true;

@@ -58,7 +58,13 @@ final class GroupValidation {
   }
 
   Validation at(Site site) {
-    return validations.computeIfAbsent(site.cluster(), _ -> validated(site));
+    // Not computeIfAbsent: the standby site's result depends on that of the active site.
+    Validation known = validations.get(site.cluster());
+    if (known == null) {
+      known = validated(site);
+      validations.put(site.cluster(), known);
+    }
+    return known;
   }
 
   private Validation validated(Site site) {
@@ -89,8 +95,13 @@ final class GroupValidation {
         : Validation.asStandby(
             site,
             observed.bootOrder(),
-            isSyncTarget.test(site.cluster()),
+            isSyncTarget.test(site.cluster()) || (unclaimed && isAboutToBeClaimed()),
             new ReplicatedDisks(observed));
+  }
+
+  /** The sync begins only once the group has an active site, which is a few writes away. */
+  private boolean isAboutToBeClaimed() {
+    return ActiveSiteSelection.select(observed).isPresent() && hasValidMembers();
   }
 
   /**
