@@ -117,6 +117,24 @@ tests:
       - expr: count by (alertname) (ALERTS{tenant="prod",alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{alertname="SiteRecoveryNoRecentSnapshot"}', value: 1}]
+  - name: one pool is low, one is nearly full, one is unknown, and a replica stays paused
+    interval: 1m
+    input_series:
+      - {series: 'site_recovery_findings{tenant="prod",severity="Warning",reason="StoragePoolLow"}', values: '1x60'}
+      - {series: 'site_recovery_findings{tenant="prod",severity="Critical",reason="StoragePoolLow"}', values: '1x60'}
+      - {series: 'site_recovery_findings{tenant="prod",severity="Warning",reason="StoragePoolUnknown"}', values: '1x60'}
+      - {series: 'site_recovery_findings{tenant="prod",severity="Warning",reason="WritesPaused"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{tenant="prod",alertstate="firing"})
+        eval_time: 30s
+        exp_samples: [{labels: '{alertname="SiteRecoveryStoragePoolNearlyFull"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{tenant="prod",alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SiteRecoveryStoragePoolLow"}', value: 1}
+          - {labels: '{alertname="SiteRecoveryStoragePoolNearlyFull"}', value: 1}
+          - {labels: '{alertname="SiteRecoveryStoragePoolUnknown"}', value: 1}
+          - {labels: '{alertname="SiteRecoveryWritesPaused"}', value: 1}
   - name: a site is disconnected, a group has failed, a credential is old, and records are queued
     interval: 1m
     input_series:
@@ -235,7 +253,7 @@ tests:
           - exp_labels: {severity: critical, tenant: prod}
             exp_annotations:
               summary: "VMs of deployment prod cannot write to their disks."
-              description: "Restore replication, or fail them over. To see the VMs and the command, run: pgctl status"
+              description: "DRBD blocks their writes, or a snapshot has left them paused. To see the VMs and the command, run: pgctl status"
               runbook: docs/runbook.md#vms-cannot-write
               console: "/deployments/prod"
   - name: SiteRecoverySplitBrain fires within a minute, and resolves

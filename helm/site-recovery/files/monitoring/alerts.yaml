@@ -34,7 +34,7 @@ groups:
           sum by (tenant) (max by (tenant, health) (
             site_recovery_groups_replication{health!~"Healthy|Unknown"}
             or (site_recovery_groups_replication{health="Unknown"} and on (tenant)
-              site_recovery_findings{severity!="Info",reason!~"Unprotected.*|NotTested|NoRecentSnapshot|UnsafeStorageClass|ProductionFreezes|SiteWarning|Maintenance|CredentialExpires|LastCopy|NewDisks"} > 0)
+              site_recovery_findings{severity!="Info",reason!~"Unprotected.*|NotTested|NoRecentSnapshot|UnsafeStorageClass|ProductionFreezes|SiteWarning|Maintenance|CredentialExpires|LastCopy|NewDisks|StoragePool.*"} > 0)
           )) > 0
         for: 10m
         labels: {severity: warning}
@@ -56,7 +56,7 @@ groups:
           sum by (tenant) (max by (tenant, readiness) (
             site_recovery_groups_emergency{readiness!~"Unattended|ConfirmationNeeded|Unknown"}
             or (site_recovery_groups_emergency{readiness="Unknown"} and on (tenant)
-              site_recovery_findings{severity!="Info",reason!~"Unprotected.*|NotTested|NoRecentSnapshot|UnsafeStorageClass|ProductionFreezes|SiteWarning|Maintenance|CredentialExpires|LastCopy|NewDisks"} > 0)
+              site_recovery_findings{severity!="Info",reason!~"Unprotected.*|NotTested|NoRecentSnapshot|UnsafeStorageClass|ProductionFreezes|SiteWarning|Maintenance|CredentialExpires|LastCopy|NewDisks|StoragePool.*"} > 0)
           )) > 0
         for: 15m
         labels: {severity: critical}
@@ -88,6 +88,30 @@ groups:
           summary: "Scheduled snapshots in deployment {{ $labels.tenant }} are overdue, have failed, or cannot be restored."
           description: "To see the groups and the cause, run: pgctl status"
           runbook: docs/runbook.md#no-recent-snapshot
+      - alert: SiteRecoveryStoragePoolLow
+        expr: max by (tenant) (site_recovery_findings{severity="Warning",reason="StoragePoolLow"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A storage pool of deployment {{ $labels.tenant }} has less than 20% of its data or metadata space free."
+          description: "To see the pools and the commands that extend them, run: pgctl status"
+          runbook: docs/runbook.md#a-storage-pool-is-low
+      - alert: SiteRecoveryStoragePoolUnknown
+        expr: max by (tenant) (site_recovery_findings{severity="Warning",reason="StoragePoolUnknown"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The control plane cannot read the storage pools of deployment {{ $labels.tenant }}, so it would not notice that one fills."
+          description: "To see the cause, run: pgctl status"
+          runbook: docs/runbook.md#the-space-of-a-pool-is-unknown
+      - alert: SiteRecoveryWritesPaused
+        expr: max by (tenant) (site_recovery_findings{severity="Warning",reason="WritesPaused"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A snapshot has left a replica of deployment {{ $labels.tenant }} paused, so no VM can start on it."
+          description: "To see the commands that resume it, run: pgctl status"
+          runbook: docs/runbook.md#writes-stay-paused-after-a-snapshot
       - alert: SiteRecoveryUnprotectedVms
         expr: max by (tenant, reason) (site_recovery_unprotected_vms{reason!="Exempt"}) > 0
         for: 1h
@@ -177,8 +201,16 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "VMs of deployment {{ $labels.tenant }} cannot write to their disks."
-          description: "Restore replication, or fail them over. To see the VMs and the command, run: pgctl status"
+          description: "DRBD blocks their writes, or a snapshot has left them paused. To see the VMs and the command, run: pgctl status"
           runbook: docs/runbook.md#vms-cannot-write
+          console: "/deployments/{{ $labels.tenant }}"
+      - alert: SiteRecoveryStoragePoolNearlyFull
+        expr: max by (tenant) (site_recovery_findings{severity="Critical",reason="StoragePoolLow"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A storage pool of deployment {{ $labels.tenant }} has less than 5% of its data or metadata space free."
+          description: "A full pool stops its VMs. To see the pools and the commands that extend them, run: pgctl status"
+          runbook: docs/runbook.md#a-storage-pool-is-low
           console: "/deployments/{{ $labels.tenant }}"
       - alert: SiteRecoverySplitBrain
         expr: max by (tenant) (site_recovery_findings{severity="Critical",reason="SplitBrainSuspected"}) > 0

@@ -3,6 +3,7 @@ package io.siterecovery.failover;
 import io.siterecovery.events.Topics;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.metrics.InstanceMetrics;
+import io.siterecovery.failover.metrics.PoolMetrics;
 import io.siterecovery.failover.metrics.StatusMetrics;
 import io.siterecovery.failover.metrics.TenantMetrics;
 import io.siterecovery.failover.runtime.Ports;
@@ -50,6 +51,7 @@ final class FailoverVerticle extends VerticleBase {
             new Decisions.Core(),
             RandomGenerator.getDefault());
     starting.onStatus(new StatusMetrics(is, meters)::update);
+    starting.onPools(new PoolMetrics(is, meters)::update);
     TenantMetrics counts = new TenantMetrics(is, tenant.clock(), meters, instanceMetrics);
     Subscription facts =
         tenant

@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.status.PoolReading;
 import io.siterecovery.failover.definitions.Definitions;
 import io.siterecovery.failover.failovers.Failovers;
 import io.siterecovery.failover.groups.EvictionExemptions;
@@ -37,6 +38,7 @@ import io.siterecovery.failover.plans.MeasuredLosses;
 import io.siterecovery.failover.plans.RecoveryPlans;
 import io.siterecovery.failover.plans.RecoveryRuns;
 import io.siterecovery.failover.plans.ScheduledRuns;
+import io.siterecovery.failover.pools.StoragePools;
 import io.siterecovery.failover.protection.ProtectionRequests;
 import io.siterecovery.failover.requests.Requests;
 import io.siterecovery.failover.restores.RestoredClusters;
@@ -120,6 +122,7 @@ public final class TenantWork {
   private final Debouncer allGroups;
   private final Debouncer resync;
   private Set<Change> dirty = new LinkedHashSet<>();
+  private Consumer<List<PoolReading>> poolListener = _ -> {};
   private boolean scheduled;
   private boolean started;
 
@@ -184,6 +187,7 @@ public final class TenantWork {
             new ScheduledTests(services),
             new ScheduledSnapshots(services),
             new PausedWrites(services),
+            new StoragePools(services, this::poolsRead),
             new RestoredReplicas(services),
             new ForcedSyncs(services),
             new InvalidGroupReports(services),
@@ -248,6 +252,15 @@ public final class TenantWork {
 
   void onStatus(Consumer<ProtectionZoneStatus> listener) {
     zones.onStatus(listener);
+  }
+
+  void onPools(Consumer<List<PoolReading>> listener) {
+    poolListener = listener;
+  }
+
+  private void poolsRead(List<PoolReading> readings) {
+    zones.poolsRead(readings);
+    poolListener.accept(readings);
   }
 
   /** Reads all ownerships. No loop may act on a group until this completes. */

@@ -62,6 +62,14 @@ public final class Meters implements AutoCloseable {
                 .register(registry));
   }
 
+  /** Removes a gauge whose subject is gone. */
+  public void remove(Metric metric, Map<Label, String> labels) {
+    for (Meter meter : registry.find(metric.meterName()).tags(tags(metric, labels)).meters()) {
+      registered.remove(meter);
+      registry.remove(meter);
+    }
+  }
+
   /** Registers a counter that something else increments. */
   public void counter(Metric metric, LongSupplier value) {
     check(metric, Kind.COUNTER);

@@ -234,7 +234,16 @@ public enum Metric {
       "1 for the current status of the site, 0 for the others",
       Label.TENANT,
       Label.SITE,
-      Label.STATUS);
+      Label.STATUS),
+  POOL_FREE_RATIO(
+      "site_recovery_storage_pool_free_ratio",
+      Kind.GAUGE,
+      "free part of each LINSTOR storage pool that holds a replica of the deployment, from 0 to 1; NaN while it cannot be read",
+      Label.TENANT,
+      Label.SITE,
+      Label.NODE,
+      Label.POOL,
+      Label.SPACE);
 
   /** The type of a metric. */
   public enum Kind {
@@ -323,7 +332,9 @@ public enum Metric {
         "AgentsDown",
         "NoDrbd",
         "Unknown"),
-    NODE("the name of a node");
+    NODE("the name of a node"),
+    POOL("the name of a storage pool in LINSTOR; empty while it is not known"),
+    SPACE("the part of a storage pool; only thin LVM has metadata", "data", "metadata");
 
     /** Replaces a value that the label does not allow. */
     static final String OTHER = "other";

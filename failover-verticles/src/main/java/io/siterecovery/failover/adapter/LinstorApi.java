@@ -147,16 +147,16 @@ public final class LinstorApi {
   }
 
   public Map<String, Pool> pools() {
-    Map<String, Pool> pools = new HashMap<>();
-    for (JsonNode pool : read("/v1/view/storage-pools")) {
-      pools.put(
-          pool.path("node_name").asText() + "/" + pool.path("storage_pool_name").asText(),
-          new Pool(
-              pool.path("supports_snapshots").asBoolean(),
-              pool.path("free_capacity").asLong(Long.MAX_VALUE),
-              pool.path("total_capacity").asLong()));
-    }
-    return pools;
+    return LinstorPools.of(read("/v1/view/storage-pools"));
+  }
+
+  /** LINSTOR then asks only the satellites of these nodes. */
+  public Map<String, Pool> pools(Collection<String> nodes) {
+    return LinstorPools.of(
+        read(
+            nodes.stream()
+                .sorted()
+                .collect(Collectors.joining("&nodes=", "/v1/view/storage-pools?nodes=", ""))));
   }
 
   private Set<String> unfinished(Collection<String> resources) {

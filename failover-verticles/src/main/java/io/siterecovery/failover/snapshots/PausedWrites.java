@@ -2,7 +2,6 @@ package io.siterecovery.failover.snapshots;
 
 import io.siterecovery.failover.adapter.LinstorApi;
 import io.siterecovery.failover.adapter.LinstorRoute;
-import io.siterecovery.failover.adapter.WriteResumption;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -11,40 +10,35 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
+import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.platform.Urgency;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Resumes the writes that a scheduled snapshot has left paused.
+ * Resumes the writes that a snapshot has left paused, whoever took it.
  *
  * <p>LINSTOR pauses writes on all replicas, takes the snapshots, and resumes. If its controller or
  * a satellite dies in between, nothing does the last step. The guest would hang, and an emergency
  * failover would refuse the paused replica. Any change of a property makes LINSTOR apply its
- * desired state again, which resumes writes unless a snapshot really is in progress.
+ * desired state again, which resumes writes unless a snapshot really is in progress. Resuming them
+ * on the node would spoil such a snapshot, so that is left to an administrator.
  */
 public final class PausedWrites implements Capability {
 
-  /**
-   * A snapshot rarely pauses writes for longer, and calls during it would only slow LINSTOR down.
-   */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
-
-  private record Pause(Instant since, WriteResumption calls, Set<String> resumed) {}
+  private static final Duration DEBOUNCE = Duration.ofSeconds(1);
 
   private final DeploymentServices services;
   private final TenantRuntime runtime;
   private final LinstorRoute route;
   private final ReconcileQueue<GroupId> queue;
-  private final Map<GroupId, Pause> pauses = new HashMap<>();
+  private final Map<GroupId, Pauses> pauses = new HashMap<>();
 
   public PausedWrites(DeploymentServices services) {
     this.services = services;
@@ -60,8 +54,8 @@ public final class PausedWrites implements Capability {
 
   @Override
   public void enqueue(GroupId group) {
-    if (services.views().hasSnapshotSchedule(group) && !services.tenant().usesDrbdOperator()) {
-      queue.enqueueAfter(group, INTERVAL);
+    if (services.view().hasPausedWrites() && !services.tenant().usesDrbdOperator()) {
+      queue.enqueueAfter(group, DEBOUNCE);
     }
   }
 
@@ -71,27 +65,35 @@ public final class PausedWrites implements Capability {
   }
 
   private Optional<Instant> reconcile(GroupId group) {
+    Pauses known =
+        pauses.computeIfAbsent(group, _ -> new Pauses(new LinstorApi(route), runtime::now));
+    Optional<Instant> next = known.update(toResume(group));
+    if (next.isEmpty()) {
+      pauses.remove(group);
+    }
+    return next;
+  }
+
+  private Set<String> toResume(GroupId group) {
     Instant now = runtime.now();
     GroupObservation observed = services.views().observe(group, runtime.instanceId(), now);
-    Set<String> paused =
-        observed.replication().reports().stream()
-            .filter(report -> report.state().suspended().contains("user"))
-            .filter(report -> report.isCurrentAt(now, Freshness.REPORT))
-            .map(report -> report.state().resource())
-            .collect(Collectors.toSet());
-    LinstorApi linstor = new LinstorApi(route);
-    if (paused.isEmpty() || !runtime.mayActFor(group, observed.ownership())) {
-      Optional.ofNullable(pauses.remove(group))
-          .ifPresent(ended -> ended.resumed().forEach(linstor::forgetResumed));
-      return Optional.empty();
+    if (!runtime.mayActFor(group, observed.ownership()) || isLeftToAdministrator(group)) {
+      return Set.of();
     }
-    Pause pause =
-        pauses.computeIfAbsent(
-            group, _ -> new Pause(now, new WriteResumption(runtime::now), new HashSet<>()));
-    if (now.isAfter(pause.since().plus(PATIENCE))) {
-      pause.resumed().addAll(paused);
-      pause.calls().resume(linstor, paused, paused::contains);
-    }
-    return Optional.of(now.plus(INTERVAL));
+    return observed.replication().reports().stream()
+        .filter(report -> report.state().suspended().contains("user"))
+        .filter(report -> report.isCurrentAt(now, Freshness.REPORT))
+        .map(report -> report.state().resource())
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * An administrator's own {@code drbdadm suspend-io} looks the same, and maintenance mode is how
+   * to say so. A schedule goes on in that mode, and must not leave its VMs hanging.
+   */
+  private boolean isLeftToAdministrator(GroupId group) {
+    return !services.views().hasSnapshotSchedule(group)
+        && services.store(TypedKind.PROTECTION_ZONE).cached().stream()
+            .anyMatch(zone -> zone.meta().annotations().containsKey(ApiGroups.CORDONED));
   }
 }

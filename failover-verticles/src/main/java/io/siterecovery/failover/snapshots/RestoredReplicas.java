@@ -132,8 +132,12 @@ public final class RestoredReplicas implements Capability {
     for (Placement where : online) {
       Pool pool = state.pools().get(where.toString());
       // The sync writes all the data, and a full thin pool stops every VM on its node.
-      if (pool != null && !SnapshotPolicy.hasRoom(pool, linstor.allocatedKib(resource))) {
-        throw new LinstorRefusal("storage pool %s has too little room. Extend it".formatted(where));
+      Optional<String> lack =
+          pool == null
+              ? Optional.empty()
+              : SnapshotPolicy.lackOfRoom(where.toString(), pool, linstor.allocatedKib(resource));
+      if (lack.isPresent()) {
+        throw new LinstorRefusal(lack.get());
       }
       linstor.addReplica(resource, where);
       LOG.atInfo()

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.status.DeploymentState;
 import io.siterecovery.failover.core.status.DeploymentState.OpenFailover;
 import io.siterecovery.failover.core.status.DeploymentState.OpenRun;
+import io.siterecovery.failover.core.status.PoolReading;
 import io.siterecovery.failover.core.status.ReportedGroup;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.LastCopies;
@@ -34,7 +35,11 @@ import java.util.TreeMap;
 
 /** Collects what findings are derived from. */
 record DeploymentObserver(
-    Tenant tenant, TenantView view, GroupViews views, Map<String, Instant> credentialExpiry) {
+    Tenant tenant,
+    TenantView view,
+    GroupViews views,
+    Optional<List<PoolReading>> pools,
+    Map<String, Instant> credentialExpiry) {
 
   DeploymentState observe(CustomResourceFact zone, ProtectionZoneStatus status, Instant now) {
     List<ReportedGroup> groups =
@@ -66,6 +71,7 @@ record DeploymentObserver(
         complete && views.sites().stream().allMatch(views::known)
             ? new UnusedDisks(view, List.of(tenant.primary(), tenant.dr())).all()
             : List.of(),
+        pools,
         credentialExpiry,
         Optional.ofNullable(zone.meta().annotations().get(ApiGroups.CORDONED)),
         now);

@@ -21,6 +21,7 @@ import io.siterecovery.failover.core.status.DeploymentFindings;
 import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.FindingLists;
 import io.siterecovery.failover.core.status.Outage;
+import io.siterecovery.failover.core.status.PoolReading;
 import io.siterecovery.failover.core.status.RiskRecord;
 import io.siterecovery.failover.core.status.SiteHealth;
 import io.siterecovery.failover.core.status.ZoneReport;
@@ -97,6 +98,7 @@ public final class Zones implements Capability {
   private final Map<ClusterId, Instant> unknownSince = new HashMap<>();
   private final Map<String, Instant> credentialExpiry = new HashMap<>();
   private Map<ClusterId, Optional<Diagnosis>> last = Map.of();
+  private Optional<List<PoolReading>> pools = Optional.empty();
   private final Instant startedAt;
   private boolean dirty;
   private boolean awaitsView;
@@ -145,6 +147,11 @@ public final class Zones implements Capability {
   /** The listener gets each status, even if it cannot be stored. */
   public void onStatus(Consumer<ProtectionZoneStatus> next) {
     listener = next;
+  }
+
+  public void poolsRead(List<PoolReading> readings) {
+    pools = Optional.of(readings);
+    reportNow();
   }
 
   @Override
@@ -293,7 +300,7 @@ public final class Zones implements Capability {
             next, List.copyOf(diagnoses.values()), tenant.name(), zone.meta().generation(), now);
     List<Finding> findings =
         DeploymentFindings.of(
-            new DeploymentObserver(tenant, view, views, credentialExpiry)
+            new DeploymentObserver(tenant, view, views, pools, credentialExpiry)
                 .observe(zone.fact(), next.withFindings(before.findings(), null), now));
     next = next.withFindings(findings, before.reportedAt());
     listener.accept(next);

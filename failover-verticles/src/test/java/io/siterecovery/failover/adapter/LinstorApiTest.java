@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceRequest;
 import io.vertx.core.Future;
@@ -12,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,20 @@ class LinstorApiTest {
         .filteredOn(r -> !r.upToDate())
         .extracting("node")
         .containsExactly("dr-worker-1");
+  }
+
+  @Test
+  void the_space_of_a_pool_is_unknown_while_its_node_is_offline() {
+    response = "050-view-storage-pools";
+    assertThat(linstor.pools())
+        .hasEntrySatisfying(
+            "prod-worker-1/thin",
+            pool ->
+                assertThat(pool.space()).contains(new PoolSpace(817056, 856064, Optional.empty())));
+    response = "408-view-storage-pools-while-offline";
+    assertThat(linstor.pools(List.of("prod-worker-1")).values())
+        .isNotEmpty()
+        .allMatch(pool -> pool.space().isEmpty());
   }
 
   @Test

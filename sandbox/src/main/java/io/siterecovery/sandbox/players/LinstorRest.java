@@ -52,8 +52,7 @@ public final class LinstorRest implements ProxiedService {
   }
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-  private static final String POOL = "fast";
-  private static final long FREE_KIB = 1L << 30;
+  private static final String POOL = LinstorPools.NAME;
 
   private static final String DEFAULT_GROUP = "DfltRscGrp";
   private static final String CLASS_GROUP = "sc-replicated";
@@ -64,6 +63,7 @@ public final class LinstorRest implements ProxiedService {
 
   private final DrbdWorld drbd;
   private final LinstorSnapshots snapshots;
+  private final LinstorPools pools;
   private final Map<String, Map<String, String>> properties = new TreeMap<>();
 
   /** Resource definitions that were created here, with the sizes of their volumes. */
@@ -79,7 +79,6 @@ public final class LinstorRest implements ProxiedService {
   private final WritePauses pauses = new WritePauses();
   private volatile LinstorCallListener callListener = (_, _) -> {};
   private volatile Predicate<String> hanging = _ -> false;
-  private volatile long freeKib = FREE_KIB;
 
   /**
    * Begins without snapshots.
@@ -88,6 +87,7 @@ public final class LinstorRest implements ProxiedService {
    */
   public LinstorRest(DrbdWorld drbd, Duration pause) {
     this.drbd = drbd;
+    this.pools = new LinstorPools(drbd);
     this.snapshots =
         new LinstorSnapshots(drbd, pause, pauses, resource -> described(resource).path("props"));
     drbd.linstor().onLost(snapshots::discardOn);
@@ -113,7 +113,11 @@ public final class LinstorRest implements ProxiedService {
 
   /** Sets how much of each storage pool is free. */
   public void setFreePercent(int percent) {
-    freeKib = FREE_KIB / 100 * percent;
+    pools.setFreePercent(percent);
+  }
+
+  public void setMetadataFreePercent(int percent) {
+    pools.setMetadataFreePercent(percent);
   }
 
   /** Stops the controller abruptly. Calls in progress get no response. */
@@ -185,7 +189,11 @@ public final class LinstorRest implements ProxiedService {
 
   @Override
   public String parameter(List<String> path) {
-    return path.getLast().equals("resource-definitions") ? "resource_definitions" : "resources";
+    return switch (path.getLast()) {
+      case "resource-definitions" -> "resource_definitions";
+      case "storage-pools" -> "nodes";
+      default -> "resources";
+    };
   }
 
   /** A call of linstor-csi. */
@@ -220,7 +228,10 @@ public final class LinstorRest implements ProxiedService {
           request.method().equals("DELETE") && path.getLast().equals("lost")
               ? command(200, "node", "lost", path.get(1))
               : new Response(200, nodes());
-      case "view" -> new Response(200, view(path.get(1), request.query()));
+      case "view" ->
+          path.get(1).equals("storage-pools")
+              ? pools.view(request.query())
+              : new Response(200, view(path.get(1), request.query()));
       case "actions" ->
           snapshots.take(
               request.body().path("snapshots"), fault.getAndSet(InjectedFault.NONE), callListener);
@@ -256,17 +267,6 @@ public final class LinstorRest implements ProxiedService {
               .stream()
                   .filter(resource -> !hasForgotten(resource))
                   .forEach(resource -> addReplicas(all, resource));
-      case "storage-pools" -> {
-        for (String node : drbd.nodes()) {
-          all.addObject()
-              .put("storage_pool_name", POOL)
-              .put("node_name", node)
-              .put("provider_kind", "LVM_THIN")
-              .put("free_capacity", freeKib)
-              .put("total_capacity", FREE_KIB)
-              .put("supports_snapshots", true);
-        }
-      }
       default -> all.addAll(snapshots.of(resources));
     }
     return all;

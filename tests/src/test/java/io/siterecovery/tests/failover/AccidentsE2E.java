@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.sandbox.players.ResourceDefinition.Options;
 import io.siterecovery.sandbox.players.ResourceDefinition.Protocol;
@@ -134,6 +135,8 @@ class AccidentsE2E {
     protect("held");
     String node = in.primary.field("vmi", "held", NAMESPACE, "{.status.nodeName}");
     String disk = in.primary.field("pg", "held", NAMESPACE, "{..drbdResource}");
+    // Outside maintenance mode, the control plane would have LINSTOR resume the writes.
+    in.quorum.ok("annotate", "pz", "prod", "-n", "dr-prod", ApiGroups.CORDONED + "=storage");
     in.world.drbd().admin().suspend(node, disk, true);
     awaitField(
         in.primary,
@@ -151,6 +154,7 @@ class AccidentsE2E {
         "{.status.findings[*].reason}",
         now -> now.contains("CannotWrite"));
     in.world.drbd().admin().suspend(node, disk, false);
+    in.quorum.ok("annotate", "pz", "prod", "-n", "dr-prod", ApiGroups.CORDONED + "-");
     awaitReady("held");
   }
 

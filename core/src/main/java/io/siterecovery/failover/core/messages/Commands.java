@@ -176,6 +176,17 @@ public final class Commands {
     return "pgctl explain " + topic;
   }
 
+  /** Piraeus nodes have neither drbdadm nor, as a rule, a shell. */
+  public static String inSatellite(String node, String command) {
+    return "kubectl exec -n piraeus-datastore ds/linstor-satellite.%s -c linstor-satellite -- %s"
+        .formatted(node, command);
+  }
+
+  /** Without the variable, drbdadm does not find its host in the configuration. */
+  public static String drbdadmInSatellite(String node, String command) {
+    return inSatellite(node, "env __DRBD_NODE__=" + node + " " + command);
+  }
+
   private static String named(GroupId group) {
     return group.name() + " -n " + group.namespace();
   }

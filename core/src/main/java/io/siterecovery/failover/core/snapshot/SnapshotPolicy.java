@@ -39,8 +39,6 @@ import java.util.stream.Stream;
  */
 public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int limit) {
 
-  private static final int MIN_FREE_PERCENT = 10;
-
   /**
    * Snapshots in progress that are in the way of a failover, or of halting a site that has lost the
    * group.
@@ -206,16 +204,15 @@ public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int l
     if (pool == null || !pool.takesSnapshots()) {
       return Optional.of("storage pool " + name + " does not support snapshots");
     }
-    return hasRoom(pool, 0)
-        ? Optional.empty()
-        : Optional.of(
-            "storage pool %s has less than %d%% free. Extend it, or lower keep"
-                .formatted(name, MIN_FREE_PERCENT));
+    return lackOfRoom(name, pool, 0);
   }
 
-  /** Whether a pool keeps its reserve after this much has been written to it. */
-  public static boolean hasRoom(Pool pool, long kib) {
-    return pool.freeKib() - kib >= pool.totalKib() / 100 * MIN_FREE_PERCENT;
+  /** Why this much must not be written to a pool; empty if it keeps its reserve. */
+  public static Optional<String> lackOfRoom(String name, Pool pool, long kib) {
+    return pool.space()
+        .map(space -> space.shortage(kib))
+        .orElse(Optional.of("does not report its free space. Check: linstor storage-pool list"))
+        .map(why -> "storage pool " + name + " " + why);
   }
 
   public List<String> resources(Member vm) {

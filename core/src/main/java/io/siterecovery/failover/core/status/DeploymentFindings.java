@@ -115,6 +115,7 @@ public final class DeploymentFindings {
     found.addAll(ofGroups.getOrDefault(false, List.of()));
     state.plans().forEach((name, plan) -> ofPlan(name, plan).ifPresent(found::add));
     found.addAll(ofDeployment());
+    found.addAll(PoolFindings.of(state));
     found.addAll(LastCopy.findings(state.lastCopies()));
     // During an incident, a disk that no VM uses may be the way out.
     if (state.areSitesHealthy() && found.stream().noneMatch(DeploymentFindings::isCritical)) {

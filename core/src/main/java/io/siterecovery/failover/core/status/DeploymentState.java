@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param failovers the unfinished ones, without dry runs
  * @param runs the unfinished ones, without dry runs and tests
  * @param unprotected VMs that would not fail over, and are not exempt
+ * @param pools empty until this instance has tried to read them
  * @param credentialExpiry by site, if its credential states one
  * @param cordoned the reason for maintenance mode, if it is on
  */
@@ -44,6 +45,7 @@ public record DeploymentState(
     List<Subject> unprotected,
     List<LastCopy> lastCopies,
     List<UnusedDisk> unusedDisks,
+    Optional<List<PoolReading>> pools,
     Map<String, Instant> credentialExpiry,
     Optional<String> cordoned,
     Instant now) {

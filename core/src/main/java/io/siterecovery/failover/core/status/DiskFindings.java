@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a user has to know about the data of a VM that was deleted, or created again. */
+/**
+ * What a user has to know about disks that are paused, or whose VM was deleted or created again.
+ */
 final class DiskFindings {
 
   static String missingVm(GroupId group, String vm) {
@@ -51,6 +53,25 @@ final class DiskFindings {
                     "%s: someone has deleted %s below DRBD"
                         .formatted(group.id(), UserText.count(pvcs.size(), "PVC")))
                 .withDetails(pvcs));
+  }
+
+  /** For a pause that holds up no guest, such as one at the standby site alone. */
+  static Optional<Finding> paused(ReportedGroup group, List<String> resumeCommands) {
+    if (resumeCommands.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        FindingType.WRITES_PAUSED
+            .raise(
+                group.subject(),
+                group.id() + ": writes to a replica are still paused, so no VM can start on it")
+            .withDetails(resumeCommands)
+            .withAction(Finding.Action.of(Finding.Action.EXPLAIN)));
+  }
+
+  static Finding withResumeCommands(Finding finding, List<String> commands) {
+    return finding.withDetails(
+        Stream.concat(finding.details().stream(), commands.stream()).toList());
   }
 
   private static String described(ReplacedDisk disk) {

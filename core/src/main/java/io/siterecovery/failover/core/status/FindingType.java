@@ -48,11 +48,13 @@ enum FindingType {
   VALIDATION_FAILED("ValidationFailed", Finding.WARNING, Trait.BLOCKS),
   UNCLAIMED("Unclaimed", Finding.WARNING, Trait.BLOCKS),
   NOT_RECOVERABLE("NotRecoverable", Finding.WARNING, Trait.BLOCKS),
+  WRITES_PAUSED("WritesPaused", Finding.WARNING, Trait.BLOCKS),
   STAND_ALONE("StandAlone", Finding.WARNING, Trait.BLOCKS),
   REPLICAS_DIFFER("ReplicasDiffer", Finding.CRITICAL, Trait.BLOCKS),
 
   // Risks.
   RECOVERY_POINT_MISSED("RecoveryPointMissed", Finding.CRITICAL),
+  POOL_LOW("StoragePoolLow", Finding.WARNING),
   NEW_DISKS("NewDisks", Finding.WARNING),
   NO_SECOND_REPLICA("NoSecondReplica", Finding.WARNING, Trait.BLOCKS),
   CHECKING("Checking", Finding.WARNING),
@@ -74,6 +76,7 @@ enum FindingType {
   UNSAFE_STORAGE_CLASS("UnsafeStorageClass", Finding.WARNING, Trait.SYMPTOM),
   REPLICATION_MISMATCH("ReplicationMismatch", Finding.WARNING, Trait.SYMPTOM),
   NO_RECENT_SNAPSHOT("NoRecentSnapshot", Finding.WARNING, Trait.SYMPTOM),
+  POOL_UNKNOWN("StoragePoolUnknown", Finding.WARNING),
   NOT_TESTED("NotTested", Finding.WARNING),
   PLAN_INVALID("PlanInvalid", Finding.WARNING),
   OVER_OBJECTIVE("OverObjective", Finding.WARNING),

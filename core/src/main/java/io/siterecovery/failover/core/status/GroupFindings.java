@@ -48,6 +48,7 @@ public final class GroupFindings {
    * @param secondPrimaries a sentence about each disk that is also open at the standby site
    * @param storageFails whether a fault of its storage keeps a VM from writing
    * @param terminatingPvcs a sentence about each PVC below DRBD that is being deleted
+   * @param resumeCommands a sentence for each node on which a pause of writes has overrun
    * @param excused the reasons of the warnings that routine work explains
    */
   public record Context(
@@ -63,6 +64,7 @@ public final class GroupFindings {
       List<DoubleWriter> doubleWriters,
       List<String> secondPrimaries,
       boolean storageFails,
+      List<String> resumeCommands,
       Set<String> excused,
       List<ReplacedDisk> replacedDisks,
       List<String> terminatingPvcs,
@@ -234,6 +236,8 @@ public final class GroupFindings {
                     canFailOver
                         ? Action.emergencyTo(Action.FAIL_OVER, standby, false)
                         : cause.isEmpty() ? EXPLAIN : null))
+        .map(finding -> DiskFindings.withResumeCommands(finding, context.resumeCommands()))
+        .or(() -> DiskFindings.paused(group, context.resumeCommands()))
         .ifPresent(found::add);
     ofVms(
             FindingType.NOT_RUNNING,

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.testfailover;
 
+import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public record CloneSpace(int percent) {
                     "storage pool %s has %d MiB free, but the test needs %d MiB"
                         .formatted(location, pool.freeKib() / 1024, needed / 1024));
               }
+              lackOfMetadata(location, pools, PoolSpace.RESERVE_PERCENT).ifPresent(refusals::add);
             });
     return refusals;
   }
@@ -55,7 +57,20 @@ public record CloneSpace(int percent) {
                 .formatted(size.getKey(), pool.freeKib() / 1024));
       }
     }
-    return Optional.empty();
+    return sizes(copies).keySet().stream()
+        .flatMap(location -> lackOfMetadata(location, pools, PoolSpace.CRITICAL_PERCENT).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> lackOfMetadata(
+      String location, Map<String, Pool> pools, int percent) {
+    return Optional.ofNullable(pools.get(location))
+        .flatMap(Pool::space)
+        .filter(space -> space.isMetadataBelow(percent))
+        .map(
+            _ ->
+                "storage pool %s has less than %d%% of its metadata space free"
+                    .formatted(location, percent));
   }
 
   /** Total size by {@code <node>/<pool>}. */

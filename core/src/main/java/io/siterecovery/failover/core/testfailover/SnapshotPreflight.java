@@ -4,6 +4,7 @@ import io.siterecovery.common.VolumeOrigin;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -61,7 +63,20 @@ public final class SnapshotPreflight {
       long sizeKib) {}
 
   /** A storage pool of a node. */
-  public record Pool(boolean takesSnapshots, long freeKib, long totalKib) {}
+  public record Pool(
+      boolean takesSnapshots, long freeKib, long totalKib, Optional<PoolSpace.Thin> thin) {
+
+    public Pool(boolean takesSnapshots, long freeKib, long totalKib) {
+      this(takesSnapshots, freeKib, totalKib, Optional.empty());
+    }
+
+    /** Empty if unknown: an offline node has no capacity, and one that fails to read it has 0. */
+    public Optional<PoolSpace> space() {
+      return totalKib > 0 && freeKib <= totalKib
+          ? Optional.of(new PoolSpace(freeKib, totalKib, thin))
+          : Optional.empty();
+    }
+  }
 
   /**
    * The state of LINSTOR.

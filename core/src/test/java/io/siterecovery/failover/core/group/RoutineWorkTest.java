@@ -55,6 +55,7 @@ class RoutineWorkTest extends GroupScene {
     "Velero's freeze, 300, Critical CannotWrite Explain",
     "a migration's pause, 300, Critical CannotWrite Explain",
     "a CSI snapshot, 60, Critical CannotWrite Explain",
+    "a pause at the standby site, 60, Warning WritesPaused Explain",
     "a user's snapshot, 300, Warning SnapshotRunning",
     "a volume migration, 3600, Warning SnapshotRunning",
     "a resize, 300, Warning NoSecondReplica",
@@ -67,6 +68,23 @@ class RoutineWorkTest extends GroupScene {
     assertThat(problemsAt(limit - 1)).isEmpty();
     assertThat(recheck).contains(NOW.plusSeconds(limit));
     assertThat(problemsAt(limit)).first().isEqualTo(finding);
+  }
+
+  @Test
+  void an_overrun_pause_has_a_command_for_each_node() {
+    begin("a CSI snapshot");
+    problemsAt(0);
+    problemsAt(60);
+    assertThat(Objects.requireNonNull(source.status.findings()).getFirst().details())
+        .filteredOn(line -> line.contains("resume-io"))
+        .extracting(line -> line.replaceAll(".* run on ", ""))
+        .containsExactly(resume(SOURCE.name(), "a1"), resume(TARGET.name(), "b1"));
+  }
+
+  private static String resume(String site, String node) {
+    return ("%s: kubectl exec -n piraeus-datastore ds/linstor-satellite.%2$s -c linstor-satellite --"
+            + " env __DRBD_NODE__=%2$s drbdadm resume-io %3$s")
+        .formatted(site, node, Fixtures.RESOURCE);
   }
 
   @Test
@@ -144,6 +162,9 @@ class RoutineWorkTest extends GroupScene {
       case "Velero's freeze" -> source.pausedBy = "Frozen";
       case "a migration's pause" -> source.pausedBy = "PausedByMigrationMonitor";
       case "a CSI snapshot" -> drbd = state -> Fixtures.suspended(state, "user", false);
+      case "a pause at the standby site" ->
+          drbd =
+              state -> state.node().equals("b1") ? Fixtures.suspended(state, "user", false) : state;
       case "a user's snapshot" -> source.lockedBy = "VirtualMachineSnapshot mine";
       case "a volume migration" -> source.lockedBy = "volume migration";
       case "a resize" -> {

@@ -493,6 +493,7 @@ class DeploymentFindingsTest {
             List.of(),
             List.of(),
             unused,
+            Optional.empty(),
             expiry,
             Optional.empty(),
             now));
@@ -522,6 +523,7 @@ class DeploymentFindingsTest {
                 List.of(),
                 List.of(),
                 true,
+                List.of(),
                 Set.of(),
                 replaced,
                 List.of(),

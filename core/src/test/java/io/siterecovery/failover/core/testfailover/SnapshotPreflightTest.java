@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.common.VolumeOrigin;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
@@ -16,6 +17,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +155,22 @@ class SnapshotPreflightTest {
     space = CloneSpace.of(0);
     pools.put("dr-2/thin", new Pool(true, 0, 20 * GIB));
     assertThat(evaluate().refusals()).isEmpty();
+  }
+
+  @Test
+  void copies_need_metadata_space_too() {
+    List<Replica> copies = List.of(replica("copy", "dr-2", true));
+    pools.put("dr-2/thin", withMetadataFree(9));
+    assertThat(evaluate().refusals())
+        .containsExactly("storage pool dr-2/thin has less than 10% of its metadata space free");
+    assertThat(space.shortage(copies, pools)).isEmpty();
+    pools.put("dr-2/thin", withMetadataFree(4));
+    assertThat(space.shortage(copies, pools)).isPresent();
+  }
+
+  private static Pool withMetadataFree(int percent) {
+    PoolSpace.Thin thin = new PoolSpace.Thin("vg/thin", OptionalDouble.of(percent));
+    return new Pool(true, 10 * GIB, 20 * GIB, Optional.of(thin));
   }
 
   /** A full pool would also stop production's replicas. */

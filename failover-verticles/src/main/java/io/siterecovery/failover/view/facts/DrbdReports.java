@@ -5,10 +5,12 @@ import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.internal.WriteCounters;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ final class DrbdReports {
   /** By resource, then by cluster and node. */
   private final Map<String, Map<String, RoutedDrbdState>> reports = new LinkedHashMap<>();
 
+  /** The replicas that report {@code suspended:user}, as {@code <cluster>/<node>/<resource>}. */
+  private final Set<String> paused = new HashSet<>();
+
   private final ConnectionOutages cuts = new ConnectionOutages();
 
   /**
@@ -35,6 +40,7 @@ final class DrbdReports {
     String key = cluster + "/" + node;
     if (report == null) {
       nodes.remove(key);
+      paused.remove(key + "/" + resource);
       cuts.gone(cluster, node, resource);
       return Update.STATE;
     }
@@ -43,6 +49,11 @@ final class DrbdReports {
       return Update.NOTHING;
     }
     nodes.put(key, report);
+    if (report.state().suspended().contains("user")) {
+      paused.add(key + "/" + resource);
+    } else if (!paused.isEmpty()) {
+      paused.remove(key + "/" + resource);
+    }
     if (before != null
         && report.siteId().equals(before.siteId())
         && WriteCounters.areAllThatChanged(before.state(), report.state())) {
@@ -54,6 +65,10 @@ final class DrbdReports {
       cuts.update(report);
     }
     return Update.STATE;
+  }
+
+  boolean isAnyPaused() {
+    return !paused.isEmpty();
   }
 
   Collection<RoutedDrbdState> on(String resource) {

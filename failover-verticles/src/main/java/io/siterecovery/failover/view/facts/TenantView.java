@@ -261,6 +261,11 @@ public final class TenantView {
     }
   }
 
+  /** Whether a node's last report on any disk shows writes that are paused as for a snapshot. */
+  public boolean hasPausedWrites() {
+    return reports.isAnyPaused();
+  }
+
   /** Whether a node has ever reported a disk that {@code pgctl restore} made. */
   public boolean hasRestoredDisks() {
     return hasRestoredDisks;

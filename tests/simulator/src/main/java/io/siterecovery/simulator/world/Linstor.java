@@ -137,6 +137,7 @@ public final class Linstor {
                           .put("storage_pool_name", "thin")
                           .put("node_name", node)
                           .put("free_capacity", 100 * KIB)
+                          .put("total_capacity", 100 * KIB)
                           .put("supports_snapshots", true));
       default ->
           snapshots.values().stream()

@@ -405,6 +405,7 @@ public final class GroupReport {
             .filter(
                 site -> site.members().stream().anyMatch(vm -> availability.isBlocked(site, vm)))
             .isPresent(),
+        OverrunPauses.commands(observed, vm -> !availability.mayBeSuspended(vm)),
         routine.excusedReasons(),
         observed.replacedDisks(),
         new TerminatingReplicas(observed).all(),

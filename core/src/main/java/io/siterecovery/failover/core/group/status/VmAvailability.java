@@ -91,7 +91,12 @@ final class VmAvailability {
     return (pause(member).isPresent() && !(isNew && routine.allowsPause(member)))
         || (inUse(site.cluster(), member.name())
                 .anyMatch(report -> isSuspendedByUser(report.state()))
-            && !(isNew && routine.allows(RoutineTask.Kind.STORAGE_SNAPSHOT, member.name())));
+            && !mayBeSuspended(member.name()));
+  }
+
+  /** Whether a snapshot is still within the time for which it may pause the VM's writes. */
+  boolean mayBeSuspended(String vm) {
+    return !couldNotWrite.contains(vm) && routine.allows(RoutineTask.Kind.STORAGE_SNAPSHOT, vm);
   }
 
   /** Why a VM that KubeVirt shows at a site does not do its work there. */
