@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.Backing;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.DefinitionPair.Stamp;
+import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.network.IncludedResources;
@@ -132,7 +133,8 @@ public final class DefinitionPairs {
         .filter(n -> n.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM.qualified()))
         .forEach(base -> addClaim(base.name(), member.name()));
     for (var disk : member.disks()) {
-      if (disk.isOfDrbdOperator()) {
+      // The operator creates its own PVCs. A copy of any other would lead to no data there.
+      if (disk.isOfDrbdOperator() || new ReplicatedDisks(observed).needsOperator(disk)) {
         continue;
       }
       addClaim(disk.claim(), member.name());

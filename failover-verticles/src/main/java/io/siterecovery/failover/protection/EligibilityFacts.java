@@ -217,12 +217,30 @@ final class EligibilityFacts {
         .findFirst();
   }
 
-  private static Optional<String> groupConflict(ObservedRequest request, Optional<JsonNode> vm) {
+  /** A VM keeps the fencing token of the group that it has left until its copies are deleted. */
+  Optional<String> releaseWaits(ObservedRequest request) {
+    return observer
+        .fact(observer.here(request), request)
+        .map(vm -> vm.meta().annotations().get(ApiGroups.CLAIM))
+        .flatMap(FencingToken::parse)
+        .filter(token -> hasLeft(request, token))
+        .map(
+            token ->
+                "waiting for protection group %s to release the VM, for which both sites must be reachable"
+                    .formatted(token.group()));
+  }
+
+  private boolean hasLeft(ObservedRequest request, FencingToken token) {
+    return token.deployment().equals(tenant.name()) && observer.group(request).isEmpty();
+  }
+
+  private Optional<String> groupConflict(ObservedRequest request, Optional<JsonNode> vm) {
     return vm.map(v -> v.at("/metadata/annotations").path(ApiGroups.CLAIM).asText())
         .flatMap(FencingToken::parse)
+        .filter(token -> !hasLeft(request, token))
         .map(
-            pvc ->
+            token ->
                 "VM %s belongs to protection group %s, so its disks cannot be replaced; remove it from the group first"
-                    .formatted(request.spec().vmName(), pvc.group()));
+                    .formatted(request.spec().vmName(), token.group()));
   }
 }

@@ -177,7 +177,7 @@ final class ProtectionObserver {
         false,
         Optional.ofNullable(vm.get().problem()),
         elsewhere(request),
-        disksOf(request, vm.get()));
+        disksOf(request, vm.get(), volumes));
   }
 
   /** Whether the VM has its new disks but is not running yet. */
@@ -194,11 +194,11 @@ final class ProtectionObserver {
    */
   Optional<String> elsewhere(ObservedRequest request) {
     String there = there(request);
+    boolean isIdleHere = !runs(here(request), request);
     boolean moved =
-        isActiveSite(there, request)
-            || (runs(there, request)
-                && !runs(here(request), request)
-                && !isActiveSite(here(request), request));
+        runs(there, request)
+            ? isIdleHere || isActiveSite(there, request)
+            : isIdleHere && isActiveSite(there, request);
     return moved && hasFrontends(there, request) ? Optional.of(there) : Optional.empty();
   }
 
@@ -275,14 +275,16 @@ final class ProtectionObserver {
         keepsFrontends(request, use, volumes),
         fact(here(request), request).map(VirtualMachineFact::problem),
         elsewhere(request),
-        disksOf(request, vm.fact()));
+        disksOf(request, vm.fact(), volumes));
   }
 
-  private Set<String> disksOf(ObservedRequest request, VirtualMachineFact vm) {
+  private Set<String> disksOf(
+      ObservedRequest request, VirtualMachineFact vm, List<Volume> volumes) {
     Set<String> claims = new HashSet<>(vm.claims());
-    Optional.ofNullable(vm.definition())
-        .map(VirtualMachineDefinition::discs)
-        .ifPresent(discs -> discs.forEach(claims::remove));
+    Optional.ofNullable(vm.definition()).map(VirtualMachineDefinition::discs).stream()
+        .flatMap(List::stream)
+        .filter(disc -> volumes.stream().noneMatch(v -> v.isAmong(Set.of(disc))))
+        .forEach(claims::remove);
     claims.addAll(
         view.stateDisks(here(request), request.spec().vmNamespace(), request.spec().vmName()));
     return claims;

@@ -211,7 +211,7 @@ public final class ProtectionRequests implements Capability {
                 result.volumes().keySet().stream()
                     .map(claim -> new Disk(claim, claim, null))
                     .toList()),
-            turns.copyWaits(request),
+            turns.copyWaits(request).or(() -> subjects.releaseWaits(request)),
             turns.restartWaits(request).or(() -> nodes.restartWaits(request)),
             observer.group(request),
             machine,

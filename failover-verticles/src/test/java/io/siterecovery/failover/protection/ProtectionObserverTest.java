@@ -11,7 +11,11 @@ import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.SampleServices;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
+import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
+import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
+import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.ProtectionRequestSpec;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ResourceKind;
@@ -19,6 +23,8 @@ import io.siterecovery.platform.KubernetesApi;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ProtectionObserverTest {
@@ -33,6 +39,20 @@ class ProtectionObserverTest {
     assertThat(isStarting("Once", "Stopped")).isFalse();
     assertThat(isStarting("RerunOnFailure", "Stopped")).isFalse();
     assertThat(isStarting("Halted", "Stopped")).isFalse();
+  }
+
+  @Test
+  void a_vm_from_which_a_disk_was_removed_still_uses_its_frontends() {
+    List<Volume> disks = List.of(switched("root"), switched("logs"));
+    assertThat(ProtectionObserver.use(Set.of("root-drbd"), disks)).isEqualTo(Use.FRONTEND);
+    assertThat(ProtectionObserver.use(Set.of("root-drbd", "logs"), disks)).isEqualTo(Use.MIXED);
+  }
+
+  private static Volume switched(String claim) {
+    Replica replica =
+        new Replica("east", true, Optional.empty(), DrbdVolumeStatus.NONE, true, "", List.of());
+    return new Volume(
+        new ProtectionRequestStatus.Disk(claim, claim, claim + "-drbd"), replica, replica);
   }
 
   private boolean isStarting(String strategy, String shown) {

@@ -62,7 +62,7 @@ final class ProtectedVmUpkeep {
 
   /** The message of a request in the phase Protected. */
   static String health(ProtectionObservation observed) {
-    return Reports.terminating(observed)
+    return Reports.terminating(observed.withoutRemovedDisks())
         .or(() -> Reports.addedDisks(observed))
         .orElseGet(() -> replication(observed));
   }

@@ -81,7 +81,7 @@ public record ProtectionObservation(
      * @param keepsFrontends its guest still uses frontend PVCs that the spec no longer names
      * @param problem KubeVirt's reason why the VM does not start
      * @param elsewhere the other cluster, if the VM runs there and not here
-     * @param disks the PVCs of its disks, without CD-ROMs and memory dumps
+     * @param disks the PVCs of its disks, without CD-ROMs and memory dumps that are not replicated
      */
     record Observed(
         Use use,
@@ -254,6 +254,18 @@ public record ProtectionObservation(
         volumes.stream().map(v -> new Volume(v.disk(), v.here(), v.here())).toList();
     return new ProtectionObservation(
         now, deleting, validation, copyWaits, restartWaits, group, vm, local, timeLeft);
+  }
+
+  /** This observation without the disks that were removed from the VM, unless that leaves none. */
+  ProtectionObservation withoutRemovedDisks() {
+    List<Volume> kept =
+        volumes.stream()
+            .filter(v -> vm instanceof Machine.Observed its && v.isAmong(its.disks()))
+            .toList();
+    return kept.isEmpty()
+        ? this
+        : new ProtectionObservation(
+            now, deleting, validation, copyWaits, restartWaits, group, vm, kept, timeLeft);
   }
 
   /**

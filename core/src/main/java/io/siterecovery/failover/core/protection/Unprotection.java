@@ -62,11 +62,12 @@ final class Unprotection {
           new Enter(status.at(vm.elsewhere().get()));
       case Machine.Observed vm when isChangedBack(status, vm, observed) ->
           report(status, Reports.changedBack(status, observed), observed);
-      case Machine.Observed vm when vm.keepsFrontends() -> release(status, vm, observed);
+      case Machine.Observed vm when vm.keepsFrontends() ->
+          release(status, vm, observed.withoutRemovedDisks());
       case Machine.Observed vm ->
           switch (vm.use()) {
             case OWN, MIXED -> backOnOwn(status, vm, observed);
-            case FRONTEND -> release(status, vm, observed);
+            case FRONTEND -> release(status, vm, observed.withoutRemovedDisks());
             case BACKING -> remove(status, observed);
           };
     };

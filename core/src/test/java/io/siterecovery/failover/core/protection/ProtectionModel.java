@@ -94,7 +94,7 @@ final class ProtectionModel {
         ProtectionPolicy.next(status, observe()), statusVersion, vmVersion, specGeneration);
   }
 
-  private Volume volume() {
+  Volume volume() {
     Disk disk =
         ProtectionPolicy.disks(status).stream().findFirst().orElse(new Disk(CLAIM, CLAIM, null));
     return new Volume(

@@ -13,6 +13,12 @@ import io.siterecovery.failover.core.replication.Replication.GroupVolume;
  */
 public record ReplicatedDisks(GroupObservation observed) {
 
+  /** Whether only the deployment's DRBD Operator can get the disk to the other site. */
+  public boolean needsOperator(Disk disk) {
+    return observed.restrictions().usesDrbdOperator()
+        && disk.storageClass().filter(ReplicaPlacement::spans).isEmpty();
+  }
+
   boolean include(Member member, Disk disk) {
     String whole = disk.pv().map(PersistentVolumeFact::volumeHandle).orElse("");
     String handle = whole.endsWith("/0") ? whole.substring(0, whole.length() - 2) : whole;

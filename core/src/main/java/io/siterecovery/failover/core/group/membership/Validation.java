@@ -282,7 +282,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
       return;
     }
     String where = "PVC " + disk.claim() + " for VM " + member.name() + ": ";
-    if (replicated.observed().restrictions().usesDrbdOperator() && !isOfLinstor(disk)) {
+    if (replicated.needsOperator(disk)) {
       faults.add(where + howToReplicate(member, replicated.observed().group()));
       return;
     }
@@ -316,10 +316,6 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
             + OperatorModel.PROTECT_AGAIN
         : "is not replicated by the DRBD Operator. Remove the VM from the group, and add it again after you have run: "
             + Commands.protect(member.name(), group.namespace());
-  }
-
-  private static boolean isOfLinstor(Disk disk) {
-    return disk.storageClass().filter(ReplicaPlacement::spans).isPresent();
   }
 
   private static boolean isOfOtherStorage(Disk disk) {
