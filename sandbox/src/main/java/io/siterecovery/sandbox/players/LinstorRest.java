@@ -332,7 +332,7 @@ public final class LinstorRest implements ProxiedService {
           yield unknown();
         }
         change(resource, request.body());
-        snapshots.suspend(resource, false);
+        snapshots.adjust(resource);
         yield done(200);
       }
       default -> delete(resource);

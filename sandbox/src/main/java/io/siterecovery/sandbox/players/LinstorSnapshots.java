@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -57,6 +58,7 @@ final class LinstorSnapshots {
   private final DrbdWorld drbd;
   private final Duration pause;
   private final WritePauses pauses;
+  private final List<String> running = new CopyOnWriteArrayList<>();
   private final Function<String, JsonNode> propertiesOf;
   private final Map<String, Snapshot> snapshots = new TreeMap<>();
 
@@ -125,9 +127,14 @@ final class LinstorSnapshots {
         }
       }
     }
-    resources.forEach(resource -> suspend(resource, true));
-    callListener.onCall(Stage.SUSPENDED, "POST actions/snapshot/multi");
-    LockSupport.parkNanos(pause.toNanos());
+    running.addAll(resources);
+    try {
+      resources.forEach(resource -> suspend(resource, true));
+      callListener.onCall(Stage.SUSPENDED, "POST actions/snapshot/multi");
+      LockSupport.parkNanos(pause.toNanos());
+    } finally {
+      resources.forEach(running::remove);
+    }
     if (now == InjectedFault.HANGS_HALFWAY) {
       LockSupport.parkNanos(A_MINUTE.toNanos());
       return LOST;
@@ -192,7 +199,14 @@ final class LinstorSnapshots {
             .toList();
   }
 
-  void suspend(String resource, boolean suspended) {
+  /** As satellites do after any change of a resource: resumes it, unless a snapshot is running. */
+  void adjust(String resource) {
+    if (!running.contains(resource)) {
+      suspend(resource, false);
+    }
+  }
+
+  private void suspend(String resource, boolean suspended) {
     if (suspended) {
       pauses.suspended(resource);
     }
