@@ -118,6 +118,40 @@ class ProtectionE2E {
         .doesNotContain("tf-", "dr-test");
   }
 
+  @Test
+  void a_disk_outlives_its_old_vm_and_is_protected_again_at_the_dr_site(FailoverWorld in) {
+    ProtectedVms vms = ProtectedVms.start(in, "erp", "crm");
+    vms.protect("erp", "crm");
+    String owner =
+        """
+        {"metadata": {"ownerReferences": [
+          {"apiVersion": "kubevirt.io/v1", "kind": "VirtualMachine", "name": "erp", "uid": "%s"}]}}"""
+            .formatted(in.primary.field("vm", "erp", NAMESPACE, "{.metadata.uid}"));
+    in.primary.ok("patch", "pvc", "erp-disk", "-n", NAMESPACE, "--type=merge", "-p", owner);
+    in.primary.ok(
+        "wait",
+        "--for=jsonpath={.metadata.ownerReferences[1].kind}=Namespace",
+        "pvc/erp-disk",
+        "-n",
+        NAMESPACE);
+    in.primary.apply(group(CANONICAL, NAMESPACE, "erp", "erp", "crm"));
+    healthy(in.primary, NAMESPACE, "erp");
+    in.quorum.apply(failover(CANONICAL, QUORUM, "erp-out", "erp", "cluster2"));
+    completes(in.quorum, QUORUM, "erp-out");
+
+    in.primary.apply(group(CANONICAL, NAMESPACE, "erp", "crm"));
+    in.primary.ok("delete", "vm", "erp", "-n", NAMESPACE);
+    vms.unprotect("erp");
+    assertThat(in.primary.field("pvc", "erp-disk", NAMESPACE, "{.metadata}"))
+        .doesNotContain("deletionTimestamp", "ownerReferences");
+
+    vms.runs(in.dr, "erp");
+    Kubectl.Answer again = new PgctlPrompt(in.world).type("protect erp -n ledger");
+    assertThat(again.code()).as(again.text()).isZero();
+    assertThat(claim(in.dr, "erp")).isEqualTo("erp-disk-backing-drbd");
+    assertThat(vms.lost()).isEmpty();
+  }
+
   /** Another vendor's operator, which knows only the contract of the last release. */
   @Test
   void volumes_of_an_operator_that_copies_keep_working_beside_ours(FailoverWorld in) {
