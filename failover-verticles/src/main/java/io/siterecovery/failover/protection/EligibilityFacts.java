@@ -124,8 +124,11 @@ final class EligibilityFacts {
         .flatMap(
             other ->
                 ProtectionObserver.disks(other).stream()
-                    .flatMap(disk -> Stream.of(disk.volume(), disk.frontend()))
-                    .filter(claim -> claim != null && claims.contains(claim))
+                    .flatMap(
+                        disk ->
+                            Stream.concat(
+                                Stream.of(disk.volume()), Stream.ofNullable(disk.frontend())))
+                    .filter(claims::contains)
                     .map(
                         claim ->
                             "a PVC named %s is already replicated for VM %s; give VM %s another PVC, or delete ProtectionRequest %s if that VM no longer needs it"

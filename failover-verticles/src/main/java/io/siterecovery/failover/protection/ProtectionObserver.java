@@ -206,8 +206,8 @@ final class ProtectionObserver {
   private boolean hasFrontends(String cluster, ObservedRequest request) {
     List<String> claims = fact(cluster, request).map(VirtualMachineFact::claims).orElse(List.of());
     return disks(request).stream()
-        .map(Disk::frontend)
-        .anyMatch(pvc -> pvc != null && claims.contains(pvc));
+        .flatMap(disk -> Stream.ofNullable(disk.frontend()))
+        .anyMatch(claims::contains);
   }
 
   private boolean isActiveSite(String cluster, ObservedRequest request) {

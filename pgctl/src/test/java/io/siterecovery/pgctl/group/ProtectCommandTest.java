@@ -86,7 +86,7 @@ class ProtectCommandTest {
   void the_user_chooses_if_a_stopped_vm_has_disks_at_both_sites() throws Exception {
     vm("one", "Stopped", true);
     vm("two", "Stopped", true);
-    assertThatThrownBy(() -> clusters.run(ProtectCommand::new, "db"))
+    assertThatThrownBy(() -> clusters.run(ProtectCommand::new, "db", "--no-wait"))
         .hasMessageContaining("--from");
     assertThatThrownBy(() -> clusters.run(ProtectCommand::new, "db", "--from", "north"))
         .hasMessageContaining("east or west");

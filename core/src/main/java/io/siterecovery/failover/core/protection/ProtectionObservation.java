@@ -119,11 +119,12 @@ public record ProtectionObservation(
     /** Whether one of these PVCs is this disk, above or below DRBD. */
     public boolean isAmong(Set<String> claims) {
       return Stream.of(
-              disk.claim(),
-              disk.frontend(),
-              here.status().frontendPVC(),
-              here.backing().orElse(null))
-          .anyMatch(claim -> claim != null && claims.contains(claim));
+              Optional.of(disk.claim()),
+              Optional.ofNullable(disk.frontend()),
+              Optional.ofNullable(here.status().frontendPVC()),
+              here.backing())
+          .flatMap(Optional::stream)
+          .anyMatch(claims::contains);
     }
 
     /** Whether the DRBDVolume records that the VM has been switched to its frontend PVC. */
