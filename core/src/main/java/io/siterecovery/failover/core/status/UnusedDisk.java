@@ -89,7 +89,8 @@ public record UnusedDisk(List<Volume> volumes) {
   private static Stream<String> deletePvc(Volume volume) {
     return volume.claim() == Claim.EXISTS
         ? Stream.of(
-            "kubectl delete pvc %s -n %s".formatted(volume.pvc().name(), volume.pvc().namespace()))
+            "kubectl delete pvc %s -n %s --ignore-not-found"
+                .formatted(volume.pvc().name(), volume.pvc().namespace()))
         : Stream.empty();
   }
 

@@ -395,7 +395,7 @@ class DeploymentFindingsTest {
     assertThat(reasons()).containsExactly("UnusedDisks");
     assertThat(findings().getFirst().details().getLast())
         .isEqualTo(
-            "To free shop/root, run on west: kubectl delete pvc root -n shop && kubectl delete pv pv; then on east: kubectl patch pv pv --type merge -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'");
+            "To free shop/root, run on west: kubectl delete pvc root -n shop --ignore-not-found && kubectl delete pv pv; then on east: kubectl patch pv pv --type merge -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'");
 
     verdicts.put("east", "LinkDown");
     assertThat(reasons()).doesNotContain("UnusedDisks");
