@@ -7,6 +7,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.NetworkSetup.eventually;
 import static io.siterecovery.tests.failover.SnapshottedVm.NAMESPACE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.sandbox.kubernetes.faults.Fault;
@@ -184,7 +185,11 @@ class InterruptedRestoreE2E {
               }
             });
     pgctl.complete(new PgctlPrompt(in.world).start(command));
-    assertThat(pgctl.join().waitFor()).as("pgctl was killed").isEqualTo(137);
+    if (pgctl.join().waitFor() != 137) {
+      fail(
+          "pgctl was not killed: "
+              + new String(pgctl.join().getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+    }
     in.world.linstor().setListener((_, _) -> {});
   }
 
