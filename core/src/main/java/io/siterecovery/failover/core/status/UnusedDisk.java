@@ -18,10 +18,19 @@ import java.util.stream.Stream;
  */
 public record UnusedDisk(List<Volume> volumes) {
 
-  private static final String RECLAIM = "\"persistentVolumeReclaimPolicy\":\"Delete\"";
+  private static final String RECLAIM =
+      "--type merge -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'";
 
-  /** Kubernetes reclaims only a volume whose PVC is gone, which it tells by the PVC's uid. */
-  private static final String RELEASE = ",\"claimRef\":{\"uid\":\"none\"}";
+  /**
+   * Kubernetes reclaims only a volume whose PVC is gone, which it tells by the PVC's uid. The test
+   * protects a volume that a repeated restore has given to a VM since the command was printed.
+   */
+  private static final String RELEASE =
+      """
+      --type json -p '[{"op":"test","path":"/status/phase","value":"Available"},\
+      {"op":"add","path":"/spec/claimRef/uid","value":"none"},\
+      {"op":"add","path":"/spec/persistentVolumeReclaimPolicy","value":"Delete"}]'\
+      """;
 
   /** What has become of the PVC for which a volume is reserved. */
   public enum Claim {
@@ -80,8 +89,8 @@ public record UnusedDisk(List<Volume> volumes) {
                         deletePvc(volume),
                         Stream.of("kubectl delete pv " + volume.name()))));
     String reclaim =
-        "kubectl patch pv %s --type merge -p '{\"spec\":{%s%s}}'"
-            .formatted(last.name(), RECLAIM, last.claim() == Claim.NEVER_BOUND ? RELEASE : "");
+        "kubectl patch pv %s %s"
+            .formatted(last.name(), last.claim() == Claim.NEVER_BOUND ? RELEASE : RECLAIM);
     steps.add(on(last, Stream.of(reclaim), deletePvc(last)));
     return "To free %s, run %s".formatted(last.pvc().id(), String.join("; then ", steps));
   }

@@ -402,6 +402,18 @@ class DeploymentFindingsTest {
   }
 
   @Test
+  void the_volume_of_an_abandoned_restore_is_released_only_while_it_is_still_unbound() {
+    Finding.Subject pvc = new Finding.Subject("PersistentVolumeClaim", "shop", "root");
+    unused.add(
+        new UnusedDisk(
+            List.of(
+                new UnusedDisk.Volume("east", "pv", pvc, UnusedDisk.Claim.NEVER_BOUND, false))));
+    assertThat(findings().getFirst().details().getLast())
+        .contains("-p '[{\"op\":\"test\",\"path\":\"/status/phase\",\"value\":\"Available\"},{")
+        .endsWith("\"Delete\"}]'");
+  }
+
+  @Test
   void a_cut_link_is_one_finding_which_says_that_the_vms_run() {
     verdicts.put("east", "LinkDown");
     web.put("replicationHealth", "Degraded").put("syncState", "OutOfSync");
