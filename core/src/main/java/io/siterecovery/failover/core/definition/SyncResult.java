@@ -1,9 +1,11 @@
 package io.siterecovery.failover.core.definition;
 
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
 import java.util.List;
 import java.util.Optional;
@@ -137,10 +139,18 @@ public record SyncResult(
           id
               + " differs and is not managed by Site Recovery: "
               + String.join(", ", differences)
-              + (id.kind().isConfiguration()
-                  ? ". To keep the difference, annotate it with %s=true; to overwrite it, annotate it with %s=true"
-                      .formatted(ApiGroups.SITE_SPECIFIC, ApiGroups.ADOPT)
-                  : "");
+              + remedy(id);
     };
+  }
+
+  private static String remedy(ObjectRef conflicting) {
+    if (conflicting.kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
+      return ". To overwrite it, run at that site: kubectl annotate vm %s -n %s %s=true"
+          .formatted(conflicting.name(), conflicting.namespace(), ApiGroups.ADOPT);
+    }
+    return conflicting.kind().isConfiguration()
+        ? ". To keep the difference, annotate it with %s=true; to overwrite it, annotate it with %s=true"
+            .formatted(ApiGroups.SITE_SPECIFIC, ApiGroups.ADOPT)
+        : "";
   }
 }
