@@ -181,6 +181,19 @@ public final class KubernetesApiServer implements AutoCloseable {
     return namespace.uid();
   }
 
+  /**
+   * The stored objects of one kind, as JSON.
+   *
+   * @param resource {@code plural.group}, or the plural alone in the core group
+   */
+  public List<String> objects(String resource) {
+    return cluster.store().snapshot().entrySet().stream()
+        .filter(table -> table.getKey().resource().equals(resource))
+        .flatMap(table -> table.getValue().objects().stream())
+        .map(stored -> new String(stored.utf8(), StandardCharsets.UTF_8))
+        .toList();
+  }
+
   /** All stored objects, definitions of resources first. */
   public List<StoredObject> objects() {
     List<StoredObject> all = new ArrayList<>();

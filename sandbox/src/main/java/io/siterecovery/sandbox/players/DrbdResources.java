@@ -194,6 +194,10 @@ public final class DrbdResources {
     }
   }
 
+  public boolean isUpToDate(String node, String resource) {
+    return diskState(node, resource).equals(Optional.of("UpToDate"));
+  }
+
   /** Whether a node's replica is connected to all others. */
   boolean isConnected(String node, String resource) {
     synchronized (kernels) {

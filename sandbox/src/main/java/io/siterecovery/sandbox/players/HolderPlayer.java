@@ -102,7 +102,9 @@ final class HolderPlayer {
     started.keySet().retainAll(pods.stream().map(HolderPlayer::uid).toList());
     for (JsonNode pod : pods) {
       if (pod.at("/metadata/deletionTimestamp").isTextual()) {
-        if (hosts.isPowered(pod.at("/spec/nodeName").asText())) {
+        String node = pod.at("/spec/nodeName").asText();
+        // Without a kubelet, Kubernetes removes a pod once its Node has been deleted.
+        if (hosts.isPowered(node) || site.isMissing("/api/v1/nodes/" + node)) {
           ClusterApi.await(site.api().delete(path(pod), uid(pod), 0));
         }
       } else if (!started.containsKey(uid(pod))) {

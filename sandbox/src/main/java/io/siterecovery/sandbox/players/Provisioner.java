@@ -206,6 +206,12 @@ record Provisioner(ClusterApi api, ClusterView view, DrbdWorld drbd) {
 
   /** Does what is due for a volume. False if it must be called again. */
   boolean reconcile(PersistentVolume volume) throws IOException, InterruptedException {
+    var csi = volume.getSpec().getCsi();
+    Quantity size = volume.getSpec().getCapacity().get("storage");
+    if (csi != null && DrbdOperator.PLAIN_DRIVER.equals(csi.getDriver()) && size != null) {
+      String device = drbd.disk("", volume.getMetadata().getName());
+      drbd.manual.sizes.put(device, Quantity.getAmountInBytes(size).longValue());
+    }
     return reclaim(volume) && (!isLinstorVolume(volume) || protect(volume));
   }
 

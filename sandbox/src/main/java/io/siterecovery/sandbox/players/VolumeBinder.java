@@ -123,11 +123,11 @@ final class VolumeBinder {
     return !unset || all(List.of(mergePvc(claim, "/status", phase("Pending"))));
   }
 
-  /** Grows a LINSTOR volume to the size that its PVC requests, as the CSI resizer does. */
+  /** Grows a volume to the size that its PVC requests, as the CSI resizer does. */
   private boolean expand(Disk disk) throws IOException, InterruptedException {
     Quantity wanted = disk.claim().getSpec().getResources().getRequests().get("storage");
     Quantity present = disk.claim().getStatus().getCapacity().get("storage");
-    if (!disk.driver().equals(Disk.LINSTOR)
+    if (!List.of(Disk.LINSTOR, DrbdOperator.PLAIN_DRIVER).contains(disk.driver())
         || wanted == null
         || present == null
         || wanted.compareTo(present) <= 0) {

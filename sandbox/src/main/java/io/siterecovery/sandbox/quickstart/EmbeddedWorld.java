@@ -105,6 +105,22 @@ public final class EmbeddedWorld implements AutoCloseable {
         TenantLayout.ofDrbdOperator("operator", "ledger"));
   }
 
+  /**
+   * A world with only the deployment {@code prod}, which has no VMs yet, and {@code drbdActions:
+   * Agent}.
+   *
+   * @param storageModel as in its ProtectionZone
+   */
+  public static EmbeddedWorld withNamespaces(
+      Path folder, Path home, String storageModel, List<String> namespaces) {
+    List<Deployment> prod = List.of(new Deployment("prod", namespaces, storageModel));
+    return start(
+        home,
+        documented(folder, Duration.ZERO, Duration.ZERO),
+        Replicas.DEFAULT,
+        new TenantLayout(prod, List.of(), true, true));
+  }
+
   private static QuickstartOptions documented(Path folder, Duration vmStop, Duration vmBoot) {
     return new QuickstartOptions(Optional.empty(), 1, 2, vmStop, vmBoot, folder, false);
   }

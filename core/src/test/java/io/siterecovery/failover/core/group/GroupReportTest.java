@@ -232,7 +232,9 @@ class GroupReportTest extends GroupScene {
     assertThat(ready().status()).isEqualTo("False");
     assertThat(ready().message())
         .contains("VirtualMachine vm differs and is not managed by Site Recovery")
-        .contains("kubectl annotate vm vm -n %s siterecovery.trilio.io/adopt=true".formatted(GROUP.namespace()))
+        .contains(
+            "kubectl annotate vm vm -n %s siterecovery.trilio.io/adopt=true"
+                .formatted(GROUP.namespace()))
         .doesNotContain("lacks");
     definitions =
         new SyncResult(Optional.of(TARGET), true, 1, List.of())
