@@ -177,7 +177,7 @@ class SnapshotScheduleE2E {
 
     in.world.linstor().setFreePercent(100);
     eventually(() -> condition(vm), "Current:", AT_BOTH_SITES);
-    assertThat(vm.snapshots(in.primary)).singleElement().asString().endsWith("-0000-1");
+    assertThat(vm.snapshots(in.primary)).hasSize(2).last().asString().endsWith("-0000-1");
     assertThat(vm.status(in.dr, "{.status.virtualMachines[0].snapshots}")).contains(night.time());
   }
 
