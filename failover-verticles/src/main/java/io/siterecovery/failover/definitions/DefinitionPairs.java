@@ -3,6 +3,7 @@ package io.siterecovery.failover.definitions;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
+import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
@@ -20,6 +21,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.network.IncludedResources;
 import io.siterecovery.failover.core.group.network.KeptAddresses;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -306,7 +308,7 @@ public final class DefinitionPairs {
 
   /**
    * The state of an object at the standby site. A Released PV or Lost PVC counts as changed,
-   * although its digest is the same.
+   * although its digest is the same, and so does an object that a user offers for adoption.
    */
   private Stamp there(ObjectRef id) {
     return stamp(
@@ -316,8 +318,15 @@ public final class DefinitionPairs {
             switch (fact) {
               case PersistentVolumeFact pv when pv.phase().equals("Released") -> "/Released";
               case PersistentVolumeClaimFact pvc when pvc.phase().equals("Lost") -> "/Lost";
+              case VirtualMachineFact vm -> adoption(vm.meta());
+              case PersistentVolumeFact pv -> adoption(pv.meta());
+              case PersistentVolumeClaimFact pvc -> adoption(pvc.meta());
               default -> "";
             });
+  }
+
+  private static String adoption(ObjectMeta meta) {
+    return "true".equals(meta.annotations().get(ApiGroups.ADOPT)) ? "/Adopt" : "";
   }
 
   private Stamp stamp(String cluster, ObjectRef id, Function<ClusterFact, String> condition) {

@@ -32,6 +32,7 @@ import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -141,6 +142,24 @@ class DefinitionPairsTest {
     assertThat(pair("PersistentVolumeClaim disk").there())
         .as("so that it is looked at again")
         .isNotEqualTo(free.there());
+  }
+
+  @Test
+  void a_vm_is_compared_again_when_a_user_lets_it_be_overwritten() {
+    List<DefinitionPair.Stamp> stamps = new ArrayList<>();
+    for (String adopt : List.of("false", "true")) {
+      var meta =
+          new ObjectMeta(
+              "u", "1", 1, Instant.EPOCH, null, Map.of("siterecovery.trilio.io/adopt", adopt));
+      var other = new VirtualMachineDefinition("other", List.of(), List.of(), false, null);
+      put(
+          "west",
+          ResourceKind.VIRTUAL_MACHINE,
+          "vm",
+          new VirtualMachineFact(meta, true, null, List.of("disk"), List.of(), null, other));
+      stamps.add(pair("VirtualMachine vm").there());
+    }
+    assertThat(stamps).doesNotHaveDuplicates();
   }
 
   @Test

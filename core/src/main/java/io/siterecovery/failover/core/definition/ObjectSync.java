@@ -78,8 +78,9 @@ record ObjectSync(
     Optional<FencingToken> token =
         FencingToken.parse(DefinitionPolicy.annotation(object, ApiGroups.CLAIM));
     if (token.isPresent() && !token.get().sameGroup(policy.token())) {
-      List<String> owner = List.of("it belongs to protection group " + token.get().group());
-      return Optional.of(new Step.Report(new SyncProblem.Conflict(id(), owner, !pair.optional())));
+      return Optional.of(
+          missing(
+              "belongs to protection group %s on %s".formatted(token.get().group(), direction().to())));
     }
     return token.filter(its -> its.isHigherThan(policy.token())).map(_ -> new Step.Superseded());
   }

@@ -41,7 +41,7 @@ class SyncByKindTest extends DefinitionScene {
     "AS_WRITTEN, Adapted, Adapted",
     "FOREIGN, Conflict, Conflict",
     "DELETING, Missing, Missing",
-    "OTHER_GROUP, Conflict, Conflict",
+    "OTHER_GROUP, Missing, Missing",
     "NEWER_TOKEN, Superseded, Superseded"
   })
   void only_an_outdated_copy_of_the_group_is_overwritten(
