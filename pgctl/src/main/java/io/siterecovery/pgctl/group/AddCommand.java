@@ -72,6 +72,7 @@ public final class AddCommand implements Callable<Integer> {
     if ((options.dryRun || !powerChanges.isEmpty()) && !options.confirmed()) {
       return options.unconfirmed();
     }
+    new FormerGroup(options.clusters, group.name()).awaitRelease(added);
     boolean confirmedStop = !powerChanges.isEmpty() && !group.current().group().shouldRun();
     targets.forEach(target -> target.edit(spec -> add(spec, vms, confirmedStop)));
     return awaitProtection(group.name(), vms);

@@ -18,6 +18,7 @@ import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.resource.Group;
+import io.siterecovery.pgctl.resource.GroupName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,9 @@ public final class CreateCommand implements Callable<Integer> {
     ApiServer api = clusters.workloads().getFirst().api();
     Terminal terminal = clusters.terminal();
     terminal.step("Creating Protection Group: " + name);
-    api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, namespace), manifest(namespace));
+    ObjectNode manifest = manifest(namespace);
+    new FormerGroup(clusters, new GroupName(namespace, name)).awaitRelease(vms);
+    api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, namespace), manifest);
     Optional<JsonNode> checked;
     AtomicReference<Optional<String>> lastWait = new AtomicReference<>(Optional.empty());
     try (ProgressPrinter printer =
