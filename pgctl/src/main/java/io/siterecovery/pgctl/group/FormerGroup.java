@@ -55,7 +55,8 @@ record FormerGroup(Connection clusters, GroupName next) {
       return;
     }
     String waiting =
-        "waiting for group %s to release VM %s".formatted(holder.get().replaceFirst("\\.", "/"), vm);
+        "waiting for group %s to release VM %s"
+            .formatted(holder.get().replaceFirst("\\.", "/"), vm);
     try (ProgressPrinter printer = new ProgressPrinter(clusters.terminal(), waiting)) {
       new ObjectWatch(site.api(), ResourceKind.VIRTUAL_MACHINE, namespace, vm)
           .until(now -> otherGroup(now).isEmpty(), printer::update, left);

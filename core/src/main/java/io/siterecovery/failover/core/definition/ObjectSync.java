@@ -10,7 +10,6 @@ import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -80,7 +79,8 @@ record ObjectSync(
     if (token.isPresent() && !token.get().sameGroup(policy.token())) {
       return Optional.of(
           missing(
-              "belongs to protection group %s on %s".formatted(token.get().group(), direction().to())));
+              "belongs to protection group %s on %s"
+                  .formatted(token.get().group(), direction().to())));
     }
     return token.filter(its -> its.isHigherThan(policy.token())).map(_ -> new Step.Superseded());
   }

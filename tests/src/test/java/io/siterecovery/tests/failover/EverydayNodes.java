@@ -1,0 +1,67 @@
+package io.siterecovery.tests.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The administrator of the sites, who replaces a dead node as the manual says. */
+record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams) {
+
+  /** The nodes on which protected VMs have replicas. */
+  List<String> inUse() {
+    return EverydayTruth.NODES.stream().filter(node -> !affected(node).isEmpty()).toList();
+  }
+
+  private List<EverydayVm> affected(String node) {
+    return vms().stream()
+        .filter(vm -> vm.isProtected() && world.truth.hasReplicaOn(node, vm))
+        .toList();
+  }
+
+  private List<EverydayVm> vms() {
+    return teams.stream().flatMap(team -> team.vms().stream()).toList();
+  }
+
+  void replace(String node) {
+    List<EverydayVm> affected = affected(node);
+    world.in.world.powerOffNode(node);
+    if (!world.hasOperator) {
+      world.in.world.drbd().linstor().destroy(List.of(node));
+      world.truth.wipe(node);
+    }
+    world.soon(() -> assertThat(advice(node)).containsAnyOf("RecoverNode", "ReplicaNodeLost"));
+    if (advice(node).contains("RecoverNode")) {
+      world.pgctl("node recover %s --force --accept-loss".formatted(node));
+      for (EverydayVm vm : vms().stream().filter(EverydayVm::isProtected).toList()) {
+        world.soon(() -> assertThat(world.truth.sitesThatRun(vm)).as("%s runs", vm).hasSize(1));
+        vm.site = world.truth.sitesThatRun(vm).getFirst();
+      }
+    }
+    world.soon(() -> assertThat(advice(node)).doesNotContain("HostLost"));
+    String site = node.substring(0, node.indexOf('-'));
+    if (world.hasOperator) {
+      assertThat(world.attempt("node replace %s --force".formatted(node)).code()).isEqualTo(1);
+      world.at(site).ok("delete", "node", node);
+      for (EverydayTeam team : teams) {
+        team.vms().stream()
+            .filter(affected::contains)
+            .forEach(vm -> team.protectAgain(vm, () -> {}));
+      }
+    } else {
+      world.pgctl("node replace %s --force --accept-loss".formatted(node));
+      world.at(site).ok("delete", "node", node);
+    }
+    world.in.world.powerOnNode(node);
+  }
+
+  /** The reasons and the actions of the findings about a node. */
+  private List<String> advice(String node) {
+    return world
+        .claims
+        .findings()
+        .filter(one -> one.at("/about/name").asText().equals(node))
+        .flatMap(one -> Stream.of(one.path("reason").asText(), one.at("/action/type").asText()))
+        .toList();
+  }
+}
