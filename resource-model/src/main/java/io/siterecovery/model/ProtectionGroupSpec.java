@@ -110,7 +110,7 @@ public record ProtectionGroupSpec(
             "Schedule for snapshots of the VMs' disks, which pgctl restore can go back to. It requires LINSTOR and a VolumeSnapshotClass.")
         @Nullable SnapshotSchedule snapshots) {
 
-  private static final String CRON_FORMAT =
+  static final String CRON_FORMAT =
       "cron must have five fields: minute, hour, day of the month, month and day of the week. Each may contain only numbers, names and the characters * , - and /, so write * instead of ?. For example: ";
 
   public ProtectionGroupSpec {
