@@ -7,6 +7,7 @@ import static io.siterecovery.tests.failover.EverydayTruth.nameOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.tests.failover.EverydayStep.Operation;
 import java.time.Instant;
 import java.util.Collections;
@@ -286,6 +287,13 @@ final class EverydayTeam {
     if (vm.isProtected()) {
       unprotect(vm);
     }
+    JsonNode other = truth.get(vm.standby(), VMS, namespace, vm.name);
+    List<String> otherClaims = List.of();
+    if (!other.isMissingNode() && !other.at("/metadata/annotations").has(ApiGroups.COPY_OF)) {
+      // The user has created this one, so Site Recovery leaves it.
+      otherClaims = List.copyOf(truth.claims(vm.standby(), vm).values());
+      disks.delete(vm.standby(), vm);
+    }
     world.soon(
         () ->
             assertThat(truth.get(vm.standby(), VMS, namespace, vm.name).isMissingNode())
@@ -298,6 +306,7 @@ final class EverydayTeam {
       leftovers.deleteClaimsOf(vm);
     } else {
       claims.forEach(claim -> leftovers.deleteClaim(vm.site, claim));
+      otherClaims.forEach(claim -> leftovers.deleteClaim(vm.standby(), claim));
       freeSpace();
     }
   }
