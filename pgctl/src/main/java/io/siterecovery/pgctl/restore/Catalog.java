@@ -134,7 +134,7 @@ record Catalog(
   }
 
   private Stream<String> onlineNodes(DiskHistory disk, RestorePoint point) {
-    return Stream.ofNullable(point.snapshots().get(disk.disk().name()))
+    return Optional.ofNullable(point.snapshots().get(disk.disk().name())).stream()
         .flatMap(snapshot -> snapshot.nodes().stream())
         .filter(node -> nodes.online().contains(node) && disk.isOfDeployment(node, nodes));
   }

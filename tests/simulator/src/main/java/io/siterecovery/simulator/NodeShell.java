@@ -6,9 +6,9 @@ import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.World;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Runs the {@code drbdadm} repairs that a status prints, as an administrator who pastes them into a
@@ -32,7 +32,7 @@ record NodeShell(World world, RunTrace trace) {
         .replaceAll(
             command ->
                 "drbdadm $1 $2"
-                    + Stream.ofNullable(world.resources().get(command.group(2)))
+                    + Optional.ofNullable(world.resources().get(command.group(2))).stream()
                         .flatMap(disk -> disk.replicas().stream())
                         .filter(
                             replica -> String.valueOf(replica.nodeId()).equals(command.group(3)))

@@ -2,6 +2,7 @@ package io.siterecovery.tests.failover;
 
 import io.siterecovery.tests.failover.EverydayStep.Operation;
 import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,7 @@ final class EverydayRun implements AutoCloseable {
 
   private void record(EverydayStep step) {
     played.getLast().add(step);
-    System.out.printf("%s step %s%n", LocalTime.now(), step);
+    System.out.printf("%s step %s%n", LocalTime.now(ZoneOffset.UTC), step);
   }
 
   private void atOnce(BiConsumer<String, EverydayTeam> work) {
@@ -105,7 +106,8 @@ final class EverydayRun implements AutoCloseable {
     } catch (AssertionError | RuntimeException e) {
       dropOut.run();
       String report = "%s, after its last step: %s".formatted(who, e.getMessage());
-      System.out.printf("%s fault in %s%n%s", LocalTime.now(), report, world.status());
+      System.out.printf(
+          "%s fault in %s%n%s", LocalTime.now(ZoneOffset.UTC), report, world.status());
       faults.add(new AssertionError(report, e));
     }
   }

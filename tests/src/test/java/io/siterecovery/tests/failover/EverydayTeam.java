@@ -135,12 +135,13 @@ final class EverydayTeam {
     serial++;
     if (step.operation() == Operation.CREATE) {
       vms.put(
-          step.subject(), new EverydayVm(namespace, step.subject(), step.how().split("\\+")[0]));
+          step.subject(),
+          new EverydayVm(namespace, step.subject(), step.how().split("\\+", -1)[0]));
     }
     EverydayVm vm = Objects.requireNonNull(vms.get(step.subject()), "no such VM: " + step);
     switch (step.operation()) {
       case CREATE -> {
-        disks.create(vm, step.how().split("\\+")[1]);
+        disks.create(vm, step.how().split("\\+", -1)[1]);
         acceptLosses(vm);
       }
       case PROTECT -> protect(vm, step.how());

@@ -8,6 +8,7 @@ import io.siterecovery.sandbox.quickstart.ProtectionManifests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import org.awaitility.core.ThrowingRunnable;
@@ -58,7 +59,7 @@ final class EverydayWorld implements AutoCloseable {
   /** Runs pgctl, which may refuse. */
   Kubectl.Answer attempt(String words) {
     Kubectl.Answer answer = pgctl.type(words);
-    System.out.printf("%s $ pgctl %s%n%s", LocalTime.now(), words, answer.text());
+    System.out.printf("%s $ pgctl %s%n%s", LocalTime.now(ZoneOffset.UTC), words, answer.text());
     assertFitsTheModel(answer.text());
     return answer;
   }
