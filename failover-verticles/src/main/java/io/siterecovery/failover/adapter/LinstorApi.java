@@ -66,6 +66,10 @@ public final class LinstorApi {
     public boolean isSuccessful() {
       return flags.contains("SUCCESSFUL");
     }
+
+    public boolean isRestorable() {
+      return isSuccessful() && !flags.contains("DELETE");
+    }
   }
 
   private final LinstorRoute route;

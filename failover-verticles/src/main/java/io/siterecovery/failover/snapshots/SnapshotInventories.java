@@ -192,7 +192,7 @@ final class SnapshotInventories {
             ? ""
             : linstor.members(disk.resource().orElseThrow()).getOrDefault(disk.number(), "");
     return snapshots.stream()
-        .filter(one -> one.isSuccessful() && !one.flags().contains("DELETE"))
+        .filter(LinstorApi.Snapshot::isRestorable)
         .filter(one -> member.equals(one.members().get(disk.number())))
         .flatMap(one -> one.at().map(at -> new DiskSnapshot(at, one.nodes())).stream())
         .toList();
