@@ -48,6 +48,9 @@ public final class FakeClusters implements AutoCloseable {
   /** Called with the key of each write before it is checked, to act as another client. */
   public volatile Consumer<String> beforeWrite = _ -> {};
 
+  /** Otherwise every create gets 404, as from an API server without the CRD. */
+  public volatile boolean acceptsCreates = true;
+
   private final Path folder;
   private final HttpServer server;
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -159,7 +162,7 @@ public final class FakeClusters implements AutoCloseable {
   }
 
   private int write(String method, String key, JsonNode body) {
-    if (method.equals("POST")) {
+    if (method.equals("POST") && acceptsCreates) {
       return objects.putIfAbsent(key + "/" + body.at("/metadata/name").asText(), (ObjectNode) body)
               == null
           ? 200

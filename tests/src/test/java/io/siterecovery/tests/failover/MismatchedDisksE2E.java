@@ -82,7 +82,7 @@ class MismatchedDisksE2E {
                 .endsWith("Install the QEMU guest agent"));
     assertThat(db.restore("--list")).containsPattern("2/2, \\d+ s apart +Ready");
     assertThat(pgctl.type(db.command("--at latest")).text())
-        .contains("They match each other only if");
+        .contains("No guest agent froze the file systems", "they may not match each other");
   }
 
   @Test

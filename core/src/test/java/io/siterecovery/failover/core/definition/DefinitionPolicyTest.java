@@ -337,7 +337,7 @@ class DefinitionPolicyTest extends DefinitionScene {
         .put("siterecovery.trilio.io/claim", "prod/shop.other/1/1");
     assertThat(reported(mending, ResourceKind.VIRTUAL_MACHINE, VM, later))
         .isInstanceOfSatisfying(
-            SyncProblem.Conflict.class, conflict -> assertThat(conflict.prevents()).isTrue());
+            SyncProblem.Missing.class, taken -> assertThat(taken.prevents()).isTrue());
   }
 
   @Test

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The fake clusters answer every create with 404, as an API server without the CRD does. */
 class SiteRunTest {
 
   @TempDir Path folder;
@@ -147,6 +146,7 @@ class SiteRunTest {
           "two", ResourceKind.PROTECTION_GROUP, "web", "spec: {virtualMachines: [{name: vm}]}");
       List<String> requested = new CopyOnWriteArrayList<>();
       fake.beforeWrite = requested::add;
+      fake.acceptsCreates = false;
       Connection clusters = fake.connection();
       Overview overview = new Overview(ClusterSurvey.of(clusters, null));
       FailoverOptions options = new FailoverOptions(clusters);
