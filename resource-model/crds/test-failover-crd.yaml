@@ -226,6 +226,11 @@ spec:
                 x-kubernetes-validations:
                 - rule: self.runUid == oldSelf.runUid && has(self.nameSuffix) == has(oldSelf.nameSuffix) && (!has(self.nameSuffix) || self.nameSuffix == oldSelf.nameSuffix)
                   message: "only hold can be changed: create a new TestFailover"
+              at:
+                description: "Starts the copies from existing snapshots: a time with its zone, such as 2027-01-09T03:00Z, or latest. Production is not paused, and the test does not count as a test of the group. Requires LINSTOR. If unset, the current replicas are tested."
+                type: string
+                minLength: 1
+                maxLength: 40
             required:
             - protectionGroupRef
             x-kubernetes-validations:
@@ -235,6 +240,8 @@ spec:
               message: "testNamespace is immutable: create a new TestFailover"
             - rule: '!has(self.protectionGroupRef.__namespace__) || self.protectionGroupRef.__namespace__ != self.testNamespace'
               message: "testNamespace must not be the group's own namespace: choose a namespace that does not exist yet"
+            - rule: has(self.at) == has(oldSelf.at) && (!has(self.at) || self.at == oldSelf.at)
+              message: "at is immutable: create a new TestFailover"
           status:
             description: Most recently observed state.
             type: object
@@ -329,6 +336,10 @@ spec:
                       description: LINSTOR resource of the test copy.
                       type: string
                       maxLength: 253
+                    snapshot:
+                      description: "With spec.at, the existing snapshot that is copied. The resource may then be one that the production disk has replaced."
+                      type: string
+                      maxLength: 253
                   required:
                   - claim
                   - resource
@@ -370,6 +381,21 @@ spec:
                       description: Details about the test VM's state.
                       type: string
                       maxLength: 1024
+                    snapshotTime:
+                      description: "With spec.at, the time of the snapshot that the test VM starts from."
+                      type: string
+                      format: date-time
+                    restoreCommand:
+                      description: "With spec.at, the command that restores the production VM to that snapshot."
+                      type: string
+                      maxLength: 4096
+                    warnings:
+                      description: "If the test VM has failed, the last warnings about it, its VMI, its pod and its PVCs, oldest first."
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 500
+                      maxItems: 5
                   required:
                   - name
                   - state

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
     message =
         "testNamespace must not be the group's own namespace: choose a "
             + "namespace that does not exist yet")
+@Rule(
+    value = "has(self.at) == has(oldSelf.at) && (!has(self.at) || self.at == oldSelf.at)",
+    message = "at is immutable: create a new TestFailover")
 public record TestFailoverSpec(
     @Schema("The ProtectionGroup to test.") GroupReference protectionGroupRef,
     @Schema(
@@ -70,9 +73,36 @@ public record TestFailoverSpec(
                 + "If unset, the test starts immediately.")
         @Nullable Instant startBefore,
     @Schema("Set by a RecoveryRun, whose TestFailovers share one test namespace.")
-        @Nullable Shared shared) {
+        @Nullable Shared shared,
+    @Schema(
+            value =
+                "Starts the copies from existing snapshots: a time with its zone, such as 2027-01-09T03:00Z, or latest. Production is not paused, and the test does not count as a test of the group. Requires LINSTOR. If unset, the current replicas are tested.",
+            minLength = 1,
+            maxLength = 40)
+        @Nullable String at) {
 
   public static final String DEFAULT_NAMESPACE = "dr-test-isolated";
+
+  public TestFailoverSpec(
+      GroupReference protectionGroupRef,
+      @Nullable String testNamespace,
+      @Nullable String snapshotClassName,
+      @Nullable Verification verification,
+      @Nullable String cleanupPolicy,
+      @Nullable String retentionTime,
+      @Nullable Instant startBefore,
+      @Nullable Shared shared) {
+    this(
+        protectionGroupRef,
+        testNamespace,
+        snapshotClassName,
+        verification,
+        cleanupPolicy,
+        retentionTime,
+        startBefore,
+        shared,
+        null);
+  }
 
   public TestFailoverSpec(
       GroupReference protectionGroupRef,

@@ -286,7 +286,17 @@ public record TestFailoverStatus(
       @Schema(value = "LINSTOR resource of the production disk.", maxLength = 253) String resource,
       @Schema("Volume number within the resource.") int volume,
       @Schema(value = "Node whose replica is copied.", maxLength = 253) String node,
-      @Schema(value = "LINSTOR resource of the test copy.", maxLength = 253) String copy) {}
+      @Schema(value = "LINSTOR resource of the test copy.", maxLength = 253) String copy,
+      @Schema(
+              value =
+                  "With spec.at, the existing snapshot that is copied. The resource may then be one that the production disk has replaced.",
+              maxLength = 253)
+          @Nullable String snapshot) {
+
+    public Disk(String claim, String resource, int volume, String node, String copy) {
+      this(claim, resource, volume, node, copy, null);
+    }
+  }
 
   /** A VM and its copy. */
   public record Machine(
@@ -300,5 +310,31 @@ public record TestFailoverStatus(
       @Schema("Whether the production VM's guest agent was connected when the " + "test started.")
           @Nullable Boolean agent,
       @Schema(value = "Details about the test VM's state.", maxLength = 1024)
-          @Nullable String message) {}
+          @Nullable String message,
+      @Schema("With spec.at, the time of the snapshot that the test VM starts from.")
+          @Nullable Instant snapshotTime,
+      @Schema(
+              value = "With spec.at, the command that restores the production VM to that snapshot.",
+              maxLength = 4096)
+          @Nullable String restoreCommand,
+      @Schema(
+              value =
+                  "If the test VM has failed, the last warnings about it, its VMI, its pod and its PVCs, oldest first.",
+              maxItems = Machine.MAX_WARNINGS,
+              maxLength = Machine.MAX_WARNING_LENGTH)
+          @Nullable List<String> warnings) {
+
+    public static final int MAX_WARNINGS = 5;
+    public static final int MAX_WARNING_LENGTH = 500;
+
+    public Machine(
+        String name,
+        String state,
+        @Nullable Instant since,
+        @Nullable Long seconds,
+        @Nullable Boolean agent,
+        @Nullable String message) {
+      this(name, state, since, seconds, agent, message, null, null, null);
+    }
+  }
 }
