@@ -314,8 +314,22 @@ spec:
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
                         - name
+                  keepNetworks:
+                    description: Lets the test VMs keep their interfaces and addresses. See spec.keepNetworks of TestFailover.
+                    type: boolean
+                  probeAddresses:
+                    description: Addresses for the probes. See spec.probeAddresses of TestFailover.
+                    type: array
+                    items:
+                      type: string
+                      pattern: "^(([0-9]{1,3}[.]){3}[0-9]{1,3}|[0-9a-fA-F]*:[0-9a-fA-F:]*)/[0-9]{1,3}$"
+                      maxLength: 49
+                    maxItems: 16
                 required:
                 - cron
+                x-kubernetes-validations:
+                - rule: '!has(self.probeAddresses) || (has(self.keepNetworks) && self.keepNetworks)'
+                  message: "probeAddresses requires keepNetworks: true"
               shutdown:
                 description: "How VMs are stopped in a planned failover. Guest (default): each guest shuts down normally. Quiesce: the guest agent freezes the file systems and the VM is powered off, without stopping its applications first. A VM whose guest agent does not respond shuts down normally."
                 type: string

@@ -239,7 +239,7 @@ spec:
                 - Agent
                 - Manual
               testIsolation:
-                description: Settings for the network isolation check that runs before a test failover starts VMs.
+                description: "Settings for the networks of test failovers, and for the isolation check that runs before their VMs start."
                 type: object
                 properties:
                   policy:
@@ -258,6 +258,12 @@ spec:
                     type: string
                     minLength: 1
                     maxLength: 512
+                  networkType:
+                    description: "Type of the networks that are created for tests with keepNetworks. Bridge (default): Linux bridges without an uplink; all test VMs run on one node. OVNKubernetes: layer 2 overlays that span nodes; this type has not been tested on a real cluster."
+                    type: string
+                    enum:
+                    - Bridge
+                    - OVNKubernetes
               historyLimit:
                 description: "Number of finished Failovers to keep. The limit applies separately to dry runs and rejected Failovers (counted together), and to TestFailovers. Objects that are managed by GitOps tools, or that would run again if reapplied, are never deleted. If unset, all are kept."
                 type: integer

@@ -1086,6 +1086,17 @@ spec:
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
                         - name
+                  keepNetworks:
+                    description: Lets the test VMs keep their interfaces and addresses. See spec.keepNetworks of TestFailover.
+                    type: boolean
+                  probeAddresses:
+                    description: Addresses for the probes. See spec.probeAddresses of TestFailover.
+                    type: array
+                    items:
+                      type: string
+                      pattern: "^(([0-9]{1,3}[.]){3}[0-9]{1,3}|[0-9a-fA-F]*:[0-9a-fA-F:]*)/[0-9]{1,3}$"
+                      maxLength: 49
+                    maxItems: 16
                 required:
                 - cron
                 x-kubernetes-validations:

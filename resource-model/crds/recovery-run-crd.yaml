@@ -164,6 +164,17 @@ spec:
               keep:
                 description: "Keeps the copies of a test that has run to its end for 24 hours, or until one of its TestFailovers is deleted."
                 type: boolean
+              keepNetworks:
+                description: Lets the copies of a test keep their interfaces and addresses. See spec.keepNetworks of TestFailover.
+                type: boolean
+              probeAddresses:
+                description: Addresses for the plan's probes in a test. See spec.probeAddresses of TestFailover.
+                type: array
+                items:
+                  type: string
+                  pattern: "^(([0-9]{1,3}[.]){3}[0-9]{1,3}|[0-9a-fA-F]*:[0-9a-fA-F:]*)/[0-9]{1,3}$"
+                  maxLength: 49
+                maxItems: 16
             required:
             - targetCluster
             x-kubernetes-validations:
@@ -181,6 +192,12 @@ spec:
               message: "testNamespace applies only to tests: remove it, or set type: test"
             - rule: '!has(self.keep) || self.type == ''test'''
               message: "keep applies only to tests: remove it, or set type: test"
+            - rule: '!has(self.keepNetworks) || self.type == ''test'''
+              message: "keepNetworks applies only to tests: remove it, or set type: test"
+            - rule: has(self.keepNetworks) == has(oldSelf.keepNetworks) && (!has(self.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks)
+              message: "keepNetworks is immutable: create a new RecoveryRun"
+            - rule: '!has(self.probeAddresses) || (has(self.keepNetworks) && self.keepNetworks)'
+              message: "probeAddresses requires keepNetworks: true"
           status:
             description: Most recently observed state.
             type: object
@@ -1272,6 +1289,17 @@ spec:
                                 x-kubernetes-list-type: map
                                 x-kubernetes-list-map-keys:
                                 - name
+                          keepNetworks:
+                            description: Lets the test VMs keep their interfaces and addresses. See spec.keepNetworks of TestFailover.
+                            type: boolean
+                          probeAddresses:
+                            description: Addresses for the probes. See spec.probeAddresses of TestFailover.
+                            type: array
+                            items:
+                              type: string
+                              pattern: "^(([0-9]{1,3}[.]){3}[0-9]{1,3}|[0-9a-fA-F]*:[0-9a-fA-F:]*)/[0-9]{1,3}$"
+                              maxLength: 49
+                            maxItems: 16
                         required:
                         - cron
                         x-kubernetes-validations:
@@ -1684,6 +1712,58 @@ spec:
                       description: Name of the user who confirmed it. Unset if the name could not be verified.
                       type: string
                       maxLength: 1024
+                    networks:
+                      description: "In a test with keepNetworks, the networks of the group's test VMs. Unset if the run is too large to list them."
+                      type: object
+                      properties:
+                        type:
+                          description: Type of the test networks. See spec.testIsolation of ProtectionZone.
+                          type: string
+                          enum:
+                          - Bridge
+                          - OVNKubernetes
+                        node:
+                          description: Node on which all test VMs run. Set for the type Bridge.
+                          type: string
+                          maxLength: 253
+                        kept:
+                          description: The Multus networks of the VMs.
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                description: "NetworkAttachmentDefinition of the original VMs, as <namespace>/<name>."
+                                type: string
+                                maxLength: 317
+                              testNetwork:
+                                description: NetworkAttachmentDefinition in the test namespace that replaces it.
+                                type: string
+                                maxLength: 63
+                              virtualMachines:
+                                description: VMs that have an interface on the network.
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 253
+                                maxItems: 256
+                            required:
+                            - name
+                            - testNetwork
+                            - virtualMachines
+                          maxItems: 32
+                        verified:
+                          description: True once a pod has been attached to all test networks. No test VM starts earlier.
+                          type: boolean
+                        warnings:
+                          description: "Guests that may not work on these networks, such as those that need DHCP."
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 512
+                          maxItems: 4
+                      required:
+                      - type
                   required:
                   - group
                   - total

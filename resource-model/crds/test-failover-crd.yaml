@@ -231,6 +231,17 @@ spec:
                 type: string
                 minLength: 1
                 maxLength: 40
+              keepNetworks:
+                description: "If true, the test VMs keep their interfaces and MAC addresses, and so their static IP addresses, on isolated networks that exist only for the test. These have no DHCP, gateway or DNS. Requires Multus. By default, each test VM has only the pod network."
+                type: boolean
+              probeAddresses:
+                description: "With keepNetworks, one free address with its prefix length for each subnet in which probes reach test VMs, such as 10.1.0.250/24."
+                type: array
+                items:
+                  type: string
+                  pattern: "^(([0-9]{1,3}[.]){3}[0-9]{1,3}|[0-9a-fA-F]*:[0-9a-fA-F:]*)/[0-9]{1,3}$"
+                  maxLength: 49
+                maxItems: 16
             required:
             - protectionGroupRef
             x-kubernetes-validations:
@@ -242,6 +253,10 @@ spec:
               message: "testNamespace must not be the group's own namespace: choose a namespace that does not exist yet"
             - rule: has(self.at) == has(oldSelf.at) && (!has(self.at) || self.at == oldSelf.at)
               message: "at is immutable: create a new TestFailover"
+            - rule: has(self.keepNetworks) == has(oldSelf.keepNetworks) && (!has(self.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks)
+              message: "keepNetworks is immutable: create a new TestFailover"
+            - rule: '!has(self.probeAddresses) || (has(self.keepNetworks) && self.keepNetworks)'
+              message: "probeAddresses requires keepNetworks: true"
           status:
             description: Most recently observed state.
             type: object
@@ -476,4 +491,56 @@ spec:
                 description: "The disks whose replicas were disconnected when they were copied, with the time of their data. Unset if all were connected."
                 type: string
                 maxLength: 1024
+              networks:
+                description: "With spec.keepNetworks, the networks that were created for the test."
+                type: object
+                properties:
+                  type:
+                    description: Type of the test networks. See spec.testIsolation of ProtectionZone.
+                    type: string
+                    enum:
+                    - Bridge
+                    - OVNKubernetes
+                  node:
+                    description: Node on which all test VMs run. Set for the type Bridge.
+                    type: string
+                    maxLength: 253
+                  kept:
+                    description: The Multus networks of the VMs.
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name:
+                          description: "NetworkAttachmentDefinition of the original VMs, as <namespace>/<name>."
+                          type: string
+                          maxLength: 317
+                        testNetwork:
+                          description: NetworkAttachmentDefinition in the test namespace that replaces it.
+                          type: string
+                          maxLength: 63
+                        virtualMachines:
+                          description: VMs that have an interface on the network.
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 253
+                          maxItems: 256
+                      required:
+                      - name
+                      - testNetwork
+                      - virtualMachines
+                    maxItems: 32
+                  verified:
+                    description: True once a pod has been attached to all test networks. No test VM starts earlier.
+                    type: boolean
+                  warnings:
+                    description: "Guests that may not work on these networks, such as those that need DHCP."
+                    type: array
+                    items:
+                      type: string
+                      maxLength: 512
+                    maxItems: 4
+                required:
+                - type
     storage: true

@@ -22,6 +22,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
   Finding.Action.class,
   GroupOutcome.class,
   GroupOwnershipSpec.class,
+  KeptNetworks.class,
   PlanOutcome.class,
   ProtectionGroupSpec.class,
   ProtectionGroupSpec.Member.class,

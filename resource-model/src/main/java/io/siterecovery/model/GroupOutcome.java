@@ -27,10 +27,32 @@ public record GroupOutcome(
     @Schema(
             value = "Name of the user who confirmed it. Unset if the name could not be verified.",
             maxLength = 1024)
-        @Nullable String confirmingUser) {
+        @Nullable String confirmingUser,
+    @Schema(
+            "In a test with keepNetworks, the networks of the group's test VMs. Unset if the run is too large to list them.")
+        @Nullable KeptNetworks networks) {
 
   public static final int MAX_LOSSY_FAILOVERS = 16;
   public static final int MAX_MESSAGE = 512;
+
+  public GroupOutcome(
+      String group,
+      int total,
+      int succeeded,
+      @Nullable List<Vm> virtualMachines,
+      @Nullable Confirmation confirmedBy,
+      @Nullable List<String> lossyFailovers,
+      @Nullable String confirmingUser) {
+    this(
+        group,
+        total,
+        succeeded,
+        virtualMachines,
+        confirmedBy,
+        lossyFailovers,
+        confirmingUser,
+        null);
+  }
 
   public enum Confirmation {
     USER,

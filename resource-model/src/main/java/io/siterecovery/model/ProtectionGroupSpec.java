@@ -324,6 +324,7 @@ public record ProtectionGroupSpec(
   }
 
   /** When TestFailovers of the group are made, and how many are kept. */
+  @Rule(value = KeptNetworks.NEEDS_KEEP, message = KeptNetworks.NEEDS_KEEP_MESSAGE)
   public record TestSchedule(
       @Schema(
               value =
@@ -366,7 +367,27 @@ public record ProtectionGroupSpec(
               byDefault = "\"dr-test-isolated\"")
           @Nullable String testNamespace,
       @Schema("Checks to run on the test VMs. See spec.verification of " + "TestFailover.")
-          @Nullable Verification verification) {}
+          @Nullable Verification verification,
+      @Schema(
+              "Lets the test VMs keep their interfaces and addresses. See spec.keepNetworks of TestFailover.")
+          @Nullable Boolean keepNetworks,
+      @Schema(
+              value = "Addresses for the probes. See spec.probeAddresses of TestFailover.",
+              pattern = KeptNetworks.ADDRESS,
+              maxLength = KeptNetworks.ADDRESS_LENGTH,
+              maxItems = KeptNetworks.MAX_PROBE_ADDRESSES)
+          @Nullable List<String> probeAddresses) {
+
+    public TestSchedule(
+        String cron,
+        @Nullable String timeZone,
+        @Nullable String window,
+        @Nullable Integer keep,
+        @Nullable String testNamespace,
+        @Nullable Verification verification) {
+      this(cron, timeZone, window, keep, testNamespace, verification, null, null);
+    }
+  }
 
   /** When VirtualMachineSnapshots of the group's VMs are taken, and how many are kept. */
   public record SnapshotSchedule(

@@ -106,8 +106,7 @@ public record ProtectionZoneSpec(
             words = {"Agent", "Manual"})
         @Nullable String drbdActions,
     @Schema(
-            "Settings for the network isolation check that runs before a "
-                + "test failover starts VMs.")
+            "Settings for the networks of test failovers, and for the isolation check that runs before their VMs start.")
         @Nullable TestIsolation testIsolation,
     @Schema(
             value =

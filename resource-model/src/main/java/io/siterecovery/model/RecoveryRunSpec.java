@@ -43,6 +43,14 @@ import org.jspecify.annotations.Nullable;
 @Rule(
     value = "!has(self.keep) || self.type == 'test'",
     message = "keep applies only to tests: remove it, or set type: test")
+@Rule(
+    value = "!has(self.keepNetworks) || self.type == 'test'",
+    message = "keepNetworks applies only to tests: remove it, or set type: test")
+@Rule(
+    value =
+        "has(self.keepNetworks) == has(oldSelf.keepNetworks) && (!has(self.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks)",
+    message = "keepNetworks is immutable: create a new RecoveryRun")
+@Rule(value = KeptNetworks.NEEDS_KEEP, message = KeptNetworks.NEEDS_KEEP_MESSAGE)
 public record RecoveryRunSpec(
     @Schema(
             value = "Name of the RecoveryPlan in this namespace.",
@@ -107,13 +115,57 @@ public record RecoveryRunSpec(
         @Nullable Boolean unattended,
     @Schema(
             "Keeps the copies of a test that has run to its end for 24 hours, or until one of its TestFailovers is deleted.")
-        @Nullable Boolean keep) {
+        @Nullable Boolean keep,
+    @Schema(
+            "Lets the copies of a test keep their interfaces and addresses. See spec.keepNetworks of TestFailover.")
+        @Nullable Boolean keepNetworks,
+    @Schema(
+            value =
+                "Addresses for the plan's probes in a test. See spec.probeAddresses of TestFailover.",
+            pattern = KeptNetworks.ADDRESS,
+            maxLength = KeptNetworks.ADDRESS_LENGTH,
+            maxItems = KeptNetworks.MAX_PROBE_ADDRESSES)
+        @Nullable List<String> probeAddresses) {
 
   public static final String PLANNED = "planned";
   public static final String EMERGENCY = "emergency";
   public static final String TEST = "test";
 
   private static final int MAX_STEP_NAME = 256;
+
+  public RecoveryRunSpec(
+      @Nullable String plan,
+      @Nullable AllGroups allGroups,
+      @Nullable String type,
+      String targetCluster,
+      @Nullable Boolean force,
+      @Nullable String reason,
+      @Nullable Boolean dryRun,
+      @Nullable Boolean cancel,
+      @Nullable Boolean release,
+      @Nullable String testNamespace,
+      @Nullable List<Group> groups,
+      @Nullable Boolean partial,
+      @Nullable Boolean unattended,
+      @Nullable Boolean keep) {
+    this(
+        plan,
+        allGroups,
+        type,
+        targetCluster,
+        force,
+        reason,
+        dryRun,
+        cancel,
+        release,
+        testNamespace,
+        groups,
+        partial,
+        unattended,
+        keep,
+        null,
+        null);
+  }
 
   public RecoveryRunSpec(
       @Nullable String plan,

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 @Rule(
     value = "has(self.at) == has(oldSelf.at) && (!has(self.at) || self.at == oldSelf.at)",
     message = "at is immutable: create a new TestFailover")
+@Rule(
+    value =
+        "has(self.keepNetworks) == has(oldSelf.keepNetworks) && (!has(self.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks)",
+    message = "keepNetworks is immutable: create a new TestFailover")
+@Rule(value = KeptNetworks.NEEDS_KEEP, message = KeptNetworks.NEEDS_KEEP_MESSAGE)
 public record TestFailoverSpec(
     @Schema("The ProtectionGroup to test.") GroupReference protectionGroupRef,
     @Schema(
@@ -79,7 +84,17 @@ public record TestFailoverSpec(
                 "Starts the copies from existing snapshots: a time with its zone, such as 2027-01-09T03:00Z, or latest. Production is not paused, and the test does not count as a test of the group. Requires LINSTOR. If unset, the current replicas are tested.",
             minLength = 1,
             maxLength = 40)
-        @Nullable String at) {
+        @Nullable String at,
+    @Schema(
+            "If true, the test VMs keep their interfaces and MAC addresses, and so their static IP addresses, on isolated networks that exist only for the test. These have no DHCP, gateway or DNS. Requires Multus. By default, each test VM has only the pod network.")
+        @Nullable Boolean keepNetworks,
+    @Schema(
+            value =
+                "With keepNetworks, one free address with its prefix length for each subnet in which probes reach test VMs, such as 10.1.0.250/24.",
+            pattern = KeptNetworks.ADDRESS,
+            maxLength = KeptNetworks.ADDRESS_LENGTH,
+            maxItems = KeptNetworks.MAX_PROBE_ADDRESSES)
+        @Nullable List<String> probeAddresses) {
 
   public static final String DEFAULT_NAMESPACE = "dr-test-isolated";
 
@@ -101,6 +116,8 @@ public record TestFailoverSpec(
         retentionTime,
         startBefore,
         shared,
+        null,
+        null,
         null);
   }
 

@@ -56,10 +56,47 @@ public record TestFailoverStatus(
             value =
                 "The disks whose replicas were disconnected when they were copied, with the time of their data. Unset if all were connected.",
             maxLength = 1024)
-        @Nullable String oldData) {
+        @Nullable String oldData,
+    @Schema("With spec.keepNetworks, the networks that were created for the test.")
+        @Nullable KeptNetworks networks) {
 
   /** The status before the first observation. */
   public static final TestFailoverStatus NONE = TestFailoverStatusBuilder.builder().build();
+
+  public TestFailoverStatus(
+      @Nullable String phase,
+      @Nullable String result,
+      @Nullable String message,
+      @Nullable Instant startedAt,
+      @Nullable Instant finishedAt,
+      @Nullable Instant removedAt,
+      @Nullable String cluster,
+      @Nullable WritePause writePause,
+      @Nullable String snapshot,
+      @Nullable List<Disk> disks,
+      @Nullable List<Machine> virtualMachines,
+      @Nullable String group,
+      @Nullable Report report,
+      @Nullable String orderedBy,
+      @Nullable String oldData) {
+    this(
+        phase,
+        result,
+        message,
+        startedAt,
+        finishedAt,
+        removedAt,
+        cluster,
+        writePause,
+        snapshot,
+        disks,
+        virtualMachines,
+        group,
+        report,
+        orderedBy,
+        oldData,
+        null);
+  }
 
   public TestFailoverStatus(
       @Nullable String phase,

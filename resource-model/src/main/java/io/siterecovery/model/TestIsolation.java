@@ -3,7 +3,7 @@ package io.siterecovery.model;
 import io.siterecovery.model.crd.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of the check that the namespace of a test failover is isolated from the network. */
+/** Settings of how a test failover is isolated from the network. */
 public record TestIsolation(
     @Schema(
             value =
@@ -24,7 +24,16 @@ public record TestIsolation(
                 "CoreDNS image for the test of a plan. Defaults to registry.k8s.io/coredns/coredns:v1.12.1.",
             minLength = 1,
             maxLength = 512)
-        @Nullable String dnsImage) {
+        @Nullable String dnsImage,
+    @Schema(
+            value =
+                "Type of the networks that are created for tests with keepNetworks. Bridge (default): Linux bridges without an uplink; all test VMs run on one node. OVNKubernetes: layer 2 overlays that span nodes; this type has not been tested on a real cluster.",
+            words = {KeptNetworks.BRIDGE, KeptNetworks.OVN_KUBERNETES})
+        @Nullable String networkType) {
+
+  public TestIsolation(@Nullable String policy, @Nullable String image, @Nullable String dnsImage) {
+    this(policy, image, dnsImage, null);
+  }
 
   public TestIsolation(@Nullable String policy, @Nullable String image) {
     this(policy, image, null);
