@@ -41,12 +41,13 @@ public final class LinstorRest implements ProxiedService {
     NONE,
     /** The storage of a node refuses the snapshot. */
     REFUSED_BY_A_NODE,
-    /** The controller dies after it has suspended all writes. */
+    /**
+     * The controller dies after it has suspended all writes. The snapshot stays without flags until
+     * it is deleted.
+     */
     DIES_HALFWAY,
     /** The same, and the connection stays open for a minute. */
     HANGS_HALFWAY,
-    /** As {@link #DIES_HALFWAY}, and the snapshot stays without flags until it is deleted. */
-    RESTARTS_HALFWAY,
     /** The snapshot is taken, but the response is lost. */
     ANSWER_LOST
   }

@@ -135,13 +135,6 @@ final class LinstorSnapshots {
     } finally {
       resources.forEach(running::remove);
     }
-    if (now == InjectedFault.HANGS_HALFWAY) {
-      LockSupport.parkNanos(A_MINUTE.toNanos());
-      return LOST;
-    }
-    if (!drbd.hasController() || now == InjectedFault.DIES_HALFWAY) {
-      return LOST;
-    }
     boolean resyncs = false;
     for (JsonNode request : requests) {
       for (ReplicaState replica :
@@ -153,7 +146,8 @@ final class LinstorSnapshots {
       }
     }
     boolean fails = resyncs || now == InjectedFault.REFUSED_BY_A_NODE;
-    boolean isInterrupted = now == InjectedFault.RESTARTS_HALFWAY;
+    boolean hangs = now == InjectedFault.HANGS_HALFWAY;
+    boolean isInterrupted = hangs || now == InjectedFault.DIES_HALFWAY || !drbd.hasController();
     // Read before the lock is taken, because the definitions call this class under their own.
     Map<String, JsonNode> properties = new HashMap<>();
     resources.forEach(resource -> properties.put(resource, propertiesOf.apply(resource)));
@@ -175,6 +169,9 @@ final class LinstorSnapshots {
                 Instant.now(),
                 Objects.requireNonNull(properties.get(resource))));
       }
+    }
+    if (hangs) {
+      LockSupport.parkNanos(A_MINUTE.toNanos());
     }
     if (isInterrupted) {
       return LOST;

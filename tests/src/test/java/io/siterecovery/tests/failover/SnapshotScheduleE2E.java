@@ -100,7 +100,7 @@ class SnapshotScheduleE2E {
   @Order(3)
   void an_interrupted_snapshot_blocks_neither_the_next_nor_a_test() {
     SnapshottedVm vm = SnapshottedVm.protect(in, "interrupted", LAYOUT);
-    in.world.linstor().fault(InjectedFault.RESTARTS_HALFWAY);
+    in.world.linstor().fault(InjectedFault.DIES_HALFWAY);
     vm.schedule(RARELY, 7);
     await().atMost(TIMEOUT).until(() -> !in.world.linstor().suspended().isEmpty());
     in.primary.ok("delete", "-n", NAMESPACE, vm.snapshots(in.primary).getFirst());

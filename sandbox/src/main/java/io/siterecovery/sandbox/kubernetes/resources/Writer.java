@@ -192,6 +192,7 @@ public final class Writer {
     validate(resource, next, before);
     if (!next.equals(before)) {
       new RoleGuard(cluster.authorizer()).check(call, next);
+      new ResizeGuard(cluster).check(call, next, before);
     }
     warnings.addAll(admit(attributes(call, Attributes.Operation.UPDATE, next, before)));
     if (next.equals(before) || call.dryRun()) {
