@@ -81,7 +81,7 @@ record EverydayClaims(EverydayTruth truth) {
     if (says(vm, "SnapshotsCurrent")) {
       assertThat(truth.snapshots(vm))
           .as("the snapshots of %s, whose group says %s", vm, condition(vm, "SnapshotsCurrent"))
-          .isNotEmpty();
+          .anyMatch(one -> one.disks().equals(vm.resources.keySet()));
     }
   }
 
@@ -108,20 +108,25 @@ record EverydayClaims(EverydayTruth truth) {
   }
 
   /**
-   * Fails unless {@code pgctl restore --list} has each snapshot that can be restored, and calls no
-   * other one ready, or at a site that has lost it.
+   * Fails unless {@code pgctl restore --list} has exactly the snapshots that can be restored, each
+   * with the right number of disks, status and sites.
    */
   void assertListed(EverydayVm vm, String list) {
-    List<Saved> restorable = truth.snapshots(vm);
+    List<Saved> restorable = truth.snapshots(vm).reversed();
     List<String> rows = list.lines().filter(row -> row.matches("\\d{4}-.*")).toList();
-    for (Saved one : restorable) {
-      assertThat(rows).as("%s has %s", vm, one).anyMatch(row -> covers(row, one.at()));
-    }
-    for (String ready : rows.stream().filter(row -> row.matches(".*\\bReady\\b.*")).toList()) {
-      List<String> sites = EverydayTruth.SITES.stream().filter(ready::contains).toList();
-      assertThat(restorable)
-          .as("%s is listed with %s", vm, ready)
-          .anyMatch(one -> covers(ready, one.at()) && one.sites().containsAll(sites));
+    assertThat(rows).as("%s has %s", vm, restorable).hasSameSizeAs(restorable);
+    for (int i = 0; i < rows.size(); i++) {
+      Saved one = restorable.get(i);
+      String row = rows.get(i);
+      int all = vm.resources.size();
+      assertThat(row)
+          .as("%s has %s", vm, one)
+          .matches(_ -> covers(row, one.at()), "its time")
+          .contains(" %d/%d".formatted(one.disks().size(), all))
+          .contains(one.disks().size() == all ? " Ready " : " Lacks ");
+      assertThat(EverydayTruth.SITES.stream().filter(row::contains))
+          .as("the sites of %s in %s", vm, row)
+          .containsExactlyElementsOf(EverydayTruth.SITES.stream().filter(one::isOn).toList());
     }
   }
 

@@ -129,6 +129,9 @@ record EverydayDisks(EverydayWorld world) {
             .formatted(
                 index(spec.path("volumes"), disk), index(spec.at("/domain/devices/disks"), disk)));
     vm.addedDisks.remove(disk);
+    if (vm.wayBack.contains(disk + "=")) {
+      vm.wayBack = "";
+    }
     restart(vm);
   }
 
@@ -158,6 +161,14 @@ record EverydayDisks(EverydayWorld world) {
                         .at("/status/capacity/storage")
                         .asText())
                 .isEqualTo(more));
+  }
+
+  /** The API server refuses to expand a frontend PVC of the DRBD Operator. */
+  void assertRootCannotGrow(EverydayVm vm) {
+    String claim = world.truth.claims(vm.site, vm).getOrDefault("root", "");
+    String more = "{\"spec\": {\"resources\": {\"requests\": {\"storage\": \"1Ti\"}}}}";
+    assertThat(world.at(vm.site).run("patch", "pvc", claim, "-n", vm.namespace, "-p", more).text())
+        .contains("only dynamically provisioned pvc can be resized");
   }
 
   /** Deletes the VM, and applies its present spec again as a GitOps tool would. */

@@ -3,6 +3,7 @@ package io.siterecovery.tests.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The administrator of the sites, who replaces a dead node as the manual says. */
@@ -23,7 +24,10 @@ record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams) {
     return teams.stream().flatMap(team -> team.vms().stream()).toList();
   }
 
-  void replace(String node) {
+  /**
+   * @param eachTeam lets all teams do something at the same time
+   */
+  void replace(String node, Consumer<Consumer<EverydayTeam>> eachTeam) {
     List<EverydayVm> affected = affected(node);
     world.in.world.powerOffNode(node);
     if (!world.hasOperator) {
@@ -43,11 +47,11 @@ record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams) {
     if (world.hasOperator) {
       assertThat(world.attempt("node replace %s --force".formatted(node)).code()).isEqualTo(1);
       world.at(site).ok("delete", "node", node);
-      for (EverydayTeam team : teams) {
-        team.vms().stream()
-            .filter(affected::contains)
-            .forEach(vm -> team.protectAgain(vm, () -> {}));
-      }
+      eachTeam.accept(
+          team ->
+              team.vms().stream()
+                  .filter(affected::contains)
+                  .forEach(vm -> team.protectAgain(vm, () -> {})));
     } else {
       world.pgctl("node replace %s --force --accept-loss".formatted(node));
       world.at(site).ok("delete", "node", node);

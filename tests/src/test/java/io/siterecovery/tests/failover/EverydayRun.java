@@ -62,7 +62,10 @@ final class EverydayRun implements AutoCloseable {
     EverydayStep first = round.getFirst();
     if (first.operation() == Operation.REPLACE_NODE) {
       record(first);
-      attempt("all namespaces", teams::clear, () -> nodes().replace(first.subject()));
+      attempt(
+          "all namespaces",
+          teams::clear,
+          () -> nodes().replace(first.subject(), work -> atOnce((_, team) -> work.accept(team))));
       atOnce((_, team) -> team.settleAndList());
     } else {
       atOnce(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.tests.failover.EverydayTruth.Saved;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,14 +46,6 @@ record EverydaySnapshots(EverydayWorld world) {
                 .isEmpty());
   }
 
-  /** The times of the snapshots that can be restored, oldest first. */
-  List<Instant> restorable(EverydayVm vm) {
-    return world.truth.snapshots(vm).stream()
-        .map(Saved::at)
-        .sorted(Comparator.naturalOrder())
-        .toList();
-  }
-
   void checkList(EverydayVm vm) {
     world.claims.assertListed(vm, world.attempt(command(vm, "--list")).text());
   }
@@ -63,27 +55,41 @@ record EverydaySnapshots(EverydayWorld world) {
    */
   void restore(EverydayVm vm, String which) {
     checkList(vm);
-    List<Instant> times = restorable(vm);
-    Instant at = which.equals("oldest") ? times.getFirst() : times.getLast();
-    String said = world.pgctl(command(vm, "--yes --disk root --at " + second(at)));
+    List<Saved> all = world.truth.snapshots(vm);
+    Saved point = which.equals("oldest") ? all.getFirst() : all.getLast();
+    Instant at = point.at();
+    String only =
+        point.disks().equals(vm.resources.keySet())
+            ? ""
+            : " --disk " + String.join(",", point.disks());
+    int earlier = world.truth.losses(vm).size();
+    String said = world.pgctl(command(vm, "--yes --at " + second(at) + only));
     vm.wayBack = find("(--switch-to \\S+)", said);
 
     world.awaitRunning(vm);
-    long found = Long.parseLong(find("with write (\\d+)", world.truth.losses(vm).getLast()));
-    assertThat(found)
-        .as("the last write that %s finds in its snapshot of %s", vm, at)
-        .isBetween(value(vm.writes.floorEntry(at)), value(vm.writes.ceilingEntry(at)));
+    List<String> losses = world.truth.losses(vm);
+    assertThat(losses.subList(earlier, losses.size()))
+        .as("the disks of %s that have gone back to %s", vm, point)
+        .hasSameSizeAs(point.disks())
+        .allSatisfy(
+            loss ->
+                assertThat(Long.parseLong(find("with write (\\d+)", loss)))
+                    .isBetween(value(vm.writes.floorEntry(at)), value(vm.writes.ceilingEntry(at))));
   }
 
   void switchBack(EverydayVm vm) {
     world.pgctl(command(vm, "--yes " + vm.wayBack));
-    assertThat(vm.wayBack).endsWith("root=" + world.truth.claims(vm.site, vm).get("root"));
+    assertThat(world.truth.claims(vm.site, vm).entrySet().stream().map(String::valueOf))
+        .contains(find(" (.*)", vm.wayBack).split(",", -1));
     vm.wayBack = "";
   }
 
   /** Returns the name of the new PVC. */
   String copy(EverydayVm vm) {
-    String options = "--yes --copy-only --disk root --at " + second(restorable(vm).getLast());
+    Saved newest = world.truth.snapshots(vm).getLast();
+    String options =
+        "--yes --copy-only --disk %s --at %s"
+            .formatted(Collections.max(newest.disks()), second(newest.at()));
     return find("into PVC (\\S+)", world.pgctl(command(vm, options)));
   }
 

@@ -11,10 +11,10 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.tests.failover.EverydayStep.Operation;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -93,7 +93,7 @@ final class EverydayTeam {
       };
     }
     boolean linstor = !world.hasOperator;
-    boolean isSaved = linstor && !snapshots.restorable(vm).isEmpty();
+    boolean isSaved = linstor && !truth.snapshots(vm).isEmpty();
     return switch (operation) {
       case CREATE, PROTECT, REPLACE_NODE -> List.of();
       case UNPROTECT, RETIRE, FAIL_OVER, GROW_DISK, DELETE_AND_APPLY, DELETE_AT_STANDBY ->
@@ -228,6 +228,7 @@ final class EverydayTeam {
 
   private void grow(EverydayVm vm) {
     if (world.hasOperator) {
+      disks.assertRootCannotGrow(vm);
       protectAgain(vm, () -> disks.growRoot(vm));
     } else {
       disks.growRoot(vm);
@@ -273,7 +274,7 @@ final class EverydayTeam {
     vm.wayBack = "";
     if (!world.hasOperator && !nameOf(truth.volume(vm.site, namespace, root)).equals(volume)) {
       leftovers.discard(vm, volume);
-      vm.rootResources.clear();
+      vm.resources.remove("root");
       acceptLosses(vm);
     }
   }
@@ -330,9 +331,7 @@ final class EverydayTeam {
   private void settle() {
     for (EverydayVm vm : vms()) {
       world.awaitRunning(vm);
-      Optional.ofNullable(truth.claims(vm.site, vm).get("root"))
-          .flatMap(claim -> truth.resource(vm.site, namespace, claim))
-          .ifPresent(vm.rootResources::add);
+      recordResources(vm);
     }
     List<EverydayVm> protectedVms = vms().stream().filter(EverydayVm::isProtected).toList();
     world.soon(() -> protectedVms.forEach(world.claims::assertTrue));
@@ -347,6 +346,17 @@ final class EverydayTeam {
       vm.writes.put(Instant.now(), truth.writes(vm));
     }
     world.assertInvariants(namespace);
+  }
+
+  private void recordResources(EverydayVm vm) {
+    Map<String, String> claims = truth.claims(vm.site, vm);
+    vm.resources.keySet().retainAll(claims.keySet());
+    claims.forEach(
+        (disk, claim) ->
+            truth
+                .resource(vm.site, namespace, claim)
+                .ifPresent(
+                    one -> vm.resources.computeIfAbsent(disk, _ -> new HashSet<>()).add(one)));
   }
 
   private void followAdvice(EverydayVm vm) {

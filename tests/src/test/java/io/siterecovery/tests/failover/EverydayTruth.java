@@ -2,16 +2,22 @@ package io.siterecovery.tests.failover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.siterecovery.model.ResourceJson;
 import io.siterecovery.sandbox.kubernetes.api.ProxiedService.Request;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,8 +32,28 @@ final class EverydayTruth {
   static final String PVCS = "persistentvolumeclaims";
   static final String PVS = "persistentvolumes";
 
-  /** A snapshot of one disk, and the sites that still have its data. */
-  record Saved(Instant at, Set<String> sites) {}
+  /**
+   * What is left of one snapshot of a VM.
+   *
+   * @param at when the first of these disks was taken
+   * @param sites for each of the VM's present disks that it has, the sites with the data
+   */
+  record Saved(Instant at, Map<String, Set<String>> sites) {
+
+    Set<String> disks() {
+      return sites.keySet();
+    }
+
+    boolean isOn(String site) {
+      return sites.values().stream().allMatch(some -> some.contains(site));
+    }
+
+    private Saved and(Saved other) {
+      Map<String, Set<String>> both = new TreeMap<>(sites);
+      both.putAll(other.sites);
+      return new Saved(at.isBefore(other.at) ? at : other.at, both);
+    }
+  }
 
   private final EmbeddedWorld world;
   private final DrbdWorld drbd;
@@ -39,14 +65,23 @@ final class EverydayTruth {
   }
 
   List<JsonNode> all(String cluster, String resource) {
-    return world.apiServer(cluster).objects(resource).stream().map(ExternalDns::tree).toList();
+    return world.apiServer(cluster).objects(resource).stream().map(EverydayTruth::tree).toList();
+  }
+
+  private static JsonNode tree(String json) {
+    try {
+      return ResourceJson.mapper().readTree(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(json, e);
+    }
   }
 
   /** A missing node if there is no such object. */
   JsonNode get(String cluster, String resource, String namespace, String name) {
     return world.apiServer(cluster).objects(resource).stream()
         .filter(json -> json.contains('"' + name + '"'))
-        .map(ExternalDns::tree)
+        .filter(json -> namespace.isEmpty() || json.contains('"' + namespace + '"'))
+        .map(EverydayTruth::tree)
         .filter(one -> nameOf(one).equals(name))
         .filter(one -> one.at("/metadata/namespace").asText().equals(namespace))
         .findFirst()
@@ -136,7 +171,9 @@ final class EverydayTruth {
 
   /** Whether a PVC that the DRBD Operator has put below the resource is gone, or about to go. */
   private boolean isDoomed(String site, EverydayVm vm, String resource) {
-    return all(site, "pods").stream()
+    return world.apiServer(site).objects("pods").stream()
+        .filter(json -> json.contains(resource))
+        .map(EverydayTruth::tree)
         .filter(pod -> pod.at("/metadata/labels/drbd.io~1resource").asText().equals(resource))
         .flatMap(holder -> holder.findValuesAsText("claimName").stream())
         .map(claim -> get(site, PVCS, vm.namespace, claim))
@@ -155,29 +192,45 @@ final class EverydayTruth {
     wiped.put(node, Instant.now());
   }
 
-  /** The snapshots of the VM's present and earlier root disks. */
+  /**
+   * The snapshots of the VM's disks and of their predecessors, oldest first. The sandbox gives the
+   * disks of one VirtualMachineSnapshot the same name, which a real CSI driver does not.
+   */
   List<Saved> snapshots(EverydayVm vm) {
+    Map<String, Saved> byName = new HashMap<>();
+    vm.resources.forEach(
+        (disk, resources) ->
+            snapshotsOf(resources)
+                .filter(one -> !sitesWith(one).isEmpty())
+                .forEach(
+                    one ->
+                        byName.merge(
+                            one.path("name").asText(),
+                            new Saved(time(one), Map.of(disk, sitesWith(one))),
+                            Saved::and)));
+    return byName.values().stream().sorted(Comparator.comparing(Saved::at)).toList();
+  }
+
+  private Stream<JsonNode> snapshotsOf(Set<String> resources) {
     List<String> path = List.of("v1", "view", "snapshots");
     return world
         .linstor()
-        .respond(new Request("GET", path, List.copyOf(vm.rootResources), MissingNode.getInstance()))
+        .respond(new Request("GET", path, List.copyOf(resources), MissingNode.getInstance()))
         .body()
         .valueStream()
-        .filter(one -> vm.rootResources.contains(one.path("resource_name").asText()))
-        .filter(one -> one.at("/flags/0").asText().equals("SUCCESSFUL"))
-        .map(this::saved)
-        .filter(one -> !one.sites().isEmpty())
-        .toList();
+        .filter(one -> resources.contains(one.path("resource_name").asText()))
+        .filter(one -> one.at("/flags/0").asText().equals("SUCCESSFUL"));
   }
 
-  private Saved saved(JsonNode snapshot) {
-    Instant at = Instant.ofEpochMilli(snapshot.at("/snapshots/0/create_timestamp").asLong());
-    return new Saved(
-        at,
-        snapshot.path("snapshots").findValuesAsText("node_name").stream()
-            .filter(node -> wiped.getOrDefault(node, Instant.MIN).isBefore(at))
-            .map(node -> drbd.siteOf(node).orElseThrow())
-            .collect(Collectors.toSet()));
+  private static Instant time(JsonNode snapshot) {
+    return Instant.ofEpochMilli(snapshot.at("/snapshots/0/create_timestamp").asLong());
+  }
+
+  private Set<String> sitesWith(JsonNode snapshot) {
+    return snapshot.path("snapshots").findValuesAsText("node_name").stream()
+        .filter(node -> wiped.getOrDefault(node, Instant.MIN).isBefore(time(snapshot)))
+        .map(node -> drbd.siteOf(node).orElseThrow())
+        .collect(Collectors.toSet());
   }
 
   long writes(EverydayVm vm) {

@@ -2,8 +2,8 @@ package io.siterecovery.tests.failover;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,8 +23,8 @@ final class EverydayVm {
   /** The volumes in its spec, other than {@code root}. */
   final List<String> addedDisks = new ArrayList<>();
 
-  /** The DRBD resources that have been its root disk, and whose snapshots are therefore its own. */
-  final Set<String> rootResources = new HashSet<>();
+  /** For each disk, the DRBD resources that it has had, whose snapshots are therefore its own. */
+  final Map<String, Set<String>> resources = new TreeMap<>();
 
   /** The option that the last restore printed for going back, or empty. */
   String wayBack = "";

@@ -35,7 +35,16 @@ final class EverydayWorld implements AutoCloseable {
     hasOperator = storageModel.equals("drbd-operator");
     truth = new EverydayTruth(in.world);
     claims = new EverydayClaims(truth);
-    pgctl = new PgctlPrompt(in.world);
+    try {
+      pgctl = new PgctlPrompt(in.world);
+      prepare();
+    } catch (RuntimeException | AssertionError e) {
+      in.world.close();
+      throw e;
+    }
+  }
+
+  private void prepare() {
     if (hasOperator) {
       in.quorum.apply(
           ProtectionManifests.policy("dr-prod").replaceAll(" *replicationEndpoint.*\n", ""));
