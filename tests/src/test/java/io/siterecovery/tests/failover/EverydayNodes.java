@@ -2,6 +2,7 @@ package io.siterecovery.tests.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -29,13 +30,24 @@ record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams) {
    */
   void replace(String node, Consumer<Consumer<EverydayTeam>> eachTeam) {
     List<EverydayVm> affected = affected(node);
+    List<EverydayVm> hosted =
+        vms().stream().filter(vm -> vm.isProtected() && world.truth.runsOn(node, vm)).toList();
     world.in.world.powerOffNode(node);
     if (!world.hasOperator) {
       world.in.world.drbd().linstor().destroy(List.of(node));
       world.truth.wipe(node);
     }
-    world.soon(() -> assertThat(advice(node)).containsAnyOf("RecoverNode", "ReplicaNodeLost"));
-    if (advice(node).contains("RecoverNode")) {
+    if (hosted.isEmpty()) {
+      world.soon(() -> assertThat(advice(node)).contains("ReplicaNodeLost"));
+    } else {
+      // Each group reports the node on its own, so the first finding may lack some VMs.
+      world.soon(
+          () -> {
+            assertThat(advice(node)).contains("RecoverNode");
+            assertThat(findings(node).mapToInt(one -> one.path("count").asInt()).sum())
+                .as("the number of VMs that are down, which are %s", hosted)
+                .isEqualTo(hosted.size());
+          });
       world.pgctl("node recover %s --force --accept-loss".formatted(node));
       for (EverydayVm vm : vms().stream().filter(EverydayVm::isProtected).toList()) {
         world.soon(() -> assertThat(world.truth.sitesThatRun(vm)).as("%s runs", vm).hasSize(1));
@@ -59,12 +71,13 @@ record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams) {
     world.in.world.powerOnNode(node);
   }
 
+  private Stream<JsonNode> findings(String node) {
+    return world.claims.findings().filter(one -> one.at("/about/name").asText().equals(node));
+  }
+
   /** The reasons and the actions of the findings about a node. */
   private List<String> advice(String node) {
-    return world
-        .claims
-        .findings()
-        .filter(one -> one.at("/about/name").asText().equals(node))
+    return findings(node)
         .flatMap(one -> Stream.of(one.path("reason").asText(), one.at("/action/type").asText()))
         .toList();
   }

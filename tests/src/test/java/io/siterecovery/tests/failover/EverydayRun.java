@@ -106,7 +106,7 @@ final class EverydayRun implements AutoCloseable {
   private void attempt(String who, Runnable dropOut, Runnable work) {
     try {
       work.run();
-    } catch (AssertionError | RuntimeException e) {
+    } catch (AssertionError | LinkageError | RuntimeException e) {
       dropOut.run();
       String report = "%s, after its last step: %s".formatted(who, e.getMessage());
       System.out.printf(

@@ -103,6 +103,10 @@ final class EverydayTruth {
         .toList();
   }
 
+  boolean runsOn(String node, EverydayVm vm) {
+    return guest(vm.site, vm).at("/status/nodeName").asText().equals(node);
+  }
+
   /** The PVC of each volume of the VM at a site. */
   Map<String, String> claims(String site, EverydayVm vm) {
     Map<String, String> claims = new LinkedHashMap<>();

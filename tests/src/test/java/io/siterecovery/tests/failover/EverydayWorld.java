@@ -67,7 +67,7 @@ final class EverydayWorld implements AutoCloseable {
 
   /** Runs pgctl, which may refuse. */
   Kubectl.Answer attempt(String words) {
-    Kubectl.Answer answer = pgctl.type(words);
+    Kubectl.Answer answer = pgctl.inProcess().run(words);
     System.out.printf("%s $ pgctl %s%n%s", LocalTime.now(ZoneOffset.UTC), words, answer.text());
     assertFitsTheModel(answer.text());
     return answer;
@@ -88,7 +88,7 @@ final class EverydayWorld implements AutoCloseable {
   }
 
   String status() {
-    return pgctl.type("status").text();
+    return pgctl.inProcess().run("status").text();
   }
 
   void assertInvariants(String namespace) {

@@ -36,6 +36,10 @@ final class PgctlPrompt {
     }
   }
 
+  PgctlInProcess inProcess() {
+    return new PgctlInProcess(home);
+  }
+
   /** Uses another credential for a cluster from now on. */
   void logIn(String cluster, String kubeconfig) throws IOException {
     Files.writeString(home.resolve(cluster + ".kubeconfig"), kubeconfig);
