@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Resumes the writes that a snapshot has left paused, whoever took it.
+ * Resumes the writes that any snapshot has left paused, including a user's or a backup tool's.
  *
  * <p>LINSTOR pauses writes on all replicas, takes the snapshots, and resumes. If its controller or
  * a satellite dies in between, nothing does the last step. The guest would hang, and an emergency

@@ -106,7 +106,7 @@ final class Unprotection {
 
   private static ProtectionStep release(
       ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-    // Safety: the PVC would go with the operator's pod, and the VM could not start on it.
+    // Safety: the PVC would be deleted with the operator's pod, and the VM could not start on it.
     if (!observed.allHere(replica -> !replica.losesData())
         && !ProtectionPolicy.UNDOING.equals(status.step())) {
       return isUnderWay(status)
