@@ -170,12 +170,8 @@ final class SnapshotInventories {
     for (GroupVolume disk : disks) {
       String resource = disk.resource().orElseThrow();
       JsonNode own = properties.getOrDefault(resource, MissingNode.getInstance());
-      lineages.put(
-          disk,
-          Stream.concat(
-                  Stream.of(resource),
-                  Restores.predecessors(own, group.namespace(), disk.vm()).stream())
-              .toList());
+      List<String> predecessors = Restores.predecessors(own, group.namespace(), disk.vm());
+      lineages.put(disk, RestorePoints.lineage(disk, predecessors, disks));
     }
     return lineages;
   }

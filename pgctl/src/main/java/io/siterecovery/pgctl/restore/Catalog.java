@@ -3,6 +3,7 @@ package io.siterecovery.pgctl.restore;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.deployment.ReplicaRepair;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,12 +17,14 @@ import java.util.stream.Stream;
  * The points that some disks of a VM can go back to, and what is known about each. The list and the
  * restore both decide from it, so they cannot disagree. Only {@link #read} calls anything.
  *
+ * @param others the rest of the VM's disks
  * @param shared the disks that other VMs have too
  * @param recorded the VirtualMachineSnapshots of all VMs in the namespace
  */
 record Catalog(
     String vm,
     List<DiskHistory> disks,
+    List<VmDisk> others,
     Set<String> shared,
     List<VmSnapshot> recorded,
     Nodes nodes) {
@@ -44,6 +47,7 @@ record Catalog(
     return new Catalog(
         vm.name(),
         disks.stream().map(disk -> DiskHistory.read(vm, disk, recorded, linstor, nodes)).toList(),
+        VmDisk.others(vm, disks),
         VmDisk.shared(vm, disks).keySet(),
         recorded,
         nodes);
@@ -65,11 +69,48 @@ record Catalog(
           disk.snapshots().stream()
               .filter(
                   one -> takers(one).isEmpty() || takers(one).stream().anyMatch(this::isOfThisVm))
+              .filter(one -> !isOfAnotherDisk(one, disk))
               .toList());
     }
     return RestorePoint.of(byDisk, point -> !takers(point).isEmpty()).stream()
         .filter(point -> !isRestOfAnotherVm(point))
         .toList();
+  }
+
+  /**
+   * A disk's predecessor can be another disk of the same VM: users attach a copy beside its
+   * original, or the damaged disk beside the restored one, to move files between them. The disk
+   * must not go back to what was saved as that other one.
+   */
+  private boolean isOfAnotherDisk(Snapshot snapshot, DiskHistory history) {
+    VmDisk disk = history.disk();
+    if (snapshot.resource().equals(disk.resource())) {
+      return false;
+    }
+    List<VmDisk> neighbors =
+        Stream.concat(disks.stream().map(DiskHistory::disk), others.stream())
+            .filter(other -> !other.name().equals(disk.name()))
+            .toList();
+    List<VmSnapshot> takers = takers(snapshot);
+    if (takers.isEmpty()) {
+      // Without the objects, only a snapshot of the disk's own shows that it existed by then.
+      Instant end = snapshot.at().plus(RestorePoint.MAX_SPREAD);
+      return neighbors.stream()
+              .anyMatch(
+                  other ->
+                      other.resource().equals(snapshot.resource())
+                          && other.number() == disk.number())
+          && history.snapshots().stream()
+              .anyMatch(own -> own.resource().equals(disk.resource()) && own.at().isBefore(end));
+    }
+    String volume = volume(snapshot);
+    return takers.stream()
+        .map(VmSnapshot::volumes)
+        .allMatch(
+            saved ->
+                saved.containsKey(disk.name())
+                    ? !volume.equals(saved.get(disk.name()))
+                    : neighbors.stream().anyMatch(other -> volume.equals(saved.get(other.name()))));
   }
 
   /**
@@ -87,7 +128,8 @@ record Catalog(
   Consistency consistency(RestorePoint point) {
     List<Consistency> said =
         takers(point).stream().map(VmSnapshot::consistency).distinct().toList();
-    if (point.snapshots().size() > 1 && Set.copyOf(point.snapshots().values()).size() == 1) {
+    if (Set.copyOf(point.snapshots().values()).size() == 1
+        && disksOf(point).map(one -> one.disk().number()).distinct().count() > 1) {
       return Consistency.GROUP;
     }
     return said.size() == 1 ? said.getFirst() : Consistency.UNKNOWN;
@@ -151,15 +193,16 @@ record Catalog(
   }
 
   private List<VmSnapshot> takers(Snapshot snapshot) {
-    // The CSI driver names a resource after its PersistentVolume, but an administrator need not.
-    String volume =
-        disks.stream()
-            .map(DiskHistory::disk)
-            .filter(disk -> disk.resource().equals(snapshot.resource()))
-            .map(disk -> disk.pv().at("/metadata/name").asText())
-            .findFirst()
-            .orElse(snapshot.resource());
-    return VmSnapshot.thatTook(snapshot, volume, recorded);
+    return VmSnapshot.thatTook(snapshot, volume(snapshot), recorded);
+  }
+
+  /** The CSI driver names a resource after its PersistentVolume, but an administrator need not. */
+  private String volume(Snapshot snapshot) {
+    return Stream.concat(disks.stream().map(DiskHistory::disk), others.stream())
+        .filter(disk -> disk.resource().equals(snapshot.resource()))
+        .map(disk -> disk.pv().at("/metadata/name").asText())
+        .findFirst()
+        .orElse(snapshot.resource());
   }
 
   private boolean isOfThisVm(VmSnapshot snapshot) {

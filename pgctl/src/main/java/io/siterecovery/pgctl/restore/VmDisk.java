@@ -108,23 +108,28 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
    * @param isSaved whether the snapshot has a disk. One that has joined the group since then stays
    */
   static void requireWholeGroups(ProtectedVm vm, List<VmDisk> disks, Predicate<VmDisk> isSaved) {
-    Map<String, String> others = claims(vm.object());
-    disks.forEach(disk -> others.remove(disk.name()));
-    others.forEach(
+    for (VmDisk other : others(vm, disks)) {
+      for (VmDisk disk : disks) {
+        if (other.resource().equals(disk.resource()) && isSaved.test(other)) {
+          throw refusal(
+              "the disks %s and %s are in one consistency group, so they go back together. Add %2$s to --disk"
+                  .formatted(disk.name(), other.name()));
+        }
+      }
+    }
+  }
+
+  /** The VM's disks other than these, as far as they are bound. */
+  static List<VmDisk> others(ProtectedVm vm, List<VmDisk> disks) {
+    Map<String, String> claims = claims(vm.object());
+    disks.forEach(disk -> claims.remove(disk.name()));
+    List<VmDisk> others = new ArrayList<>();
+    claims.forEach(
         (name, claim) -> {
           JsonNode pvc = pvc(vm, claim);
-          Optional<VmDisk> other = boundVolume(vm, pvc).map(pv -> new VmDisk(name, pvc, pv));
-          for (VmDisk disk : disks) {
-            if (other
-                .filter(one -> one.resource().equals(disk.resource()))
-                .filter(isSaved)
-                .isPresent()) {
-              throw refusal(
-                  "the disks %s and %s are in one consistency group, so they go back together. Add %s to --disk"
-                      .formatted(disk.name(), name, name));
-            }
-          }
+          boundVolume(vm, pvc).ifPresent(pv -> others.add(new VmDisk(name, pvc, pv)));
         });
+    return others;
   }
 
   private static JsonNode pvc(ProtectedVm vm, String claim) {

@@ -24,6 +24,7 @@ class CatalogTest {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private final List<DiskHistory> disks = new ArrayList<>();
+  private final List<VmDisk> others = new ArrayList<>();
   private final List<VmSnapshot> recorded = new ArrayList<>();
   private final Set<String> shared = new HashSet<>();
   private List<String> holders = List.of("east-1", "west-1");
@@ -61,7 +62,7 @@ class CatalogTest {
   @Test
   void the_disks_of_a_consistency_group_match_without_any_object() {
     disk("root", "cg", 1);
-    disk("data", "cg", 1);
+    disk("data", "cg/1", 1);
 
     assertThat(rows()).containsExactly("2/2|Ready|east,west|consistency group");
   }
@@ -105,6 +106,52 @@ class CatalogTest {
     assertThat(catalog().points())
         .extracting(RestorePoint::time)
         .containsExactly(NIGHT.plusSeconds(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, listed",
+    "true, left out",
+    "true, removed",
+    "false, listed",
+    "false, left out"
+  })
+  void a_restored_disk_never_goes_back_to_the_damaged_one_that_was_attached_beside_it(
+      boolean hasObjects, String damaged) {
+    disk("root", "new", 1001);
+    replaces(0, "old", 1, 1005);
+    disk("damaged", "old", 1, 1005);
+    if (!damaged.equals("listed")) {
+      VmDisk last = disks.removeLast().disk();
+      others.addAll(damaged.equals("removed") ? List.of() : List.of(last));
+    }
+    if (hasObjects) {
+      taken("db", 0, 2, "GuestAgent Online", "root=old");
+      taken("db", 1000, 1006, "GuestAgent Online", "root=new", "damaged=old");
+    }
+
+    assertThat(sources("root")).containsExactly("old", "new");
+    assertThat(rows()).noneMatch(row -> row.endsWith("consistency group"));
+  }
+
+  @Test
+  void a_copy_that_is_attached_beside_its_original_has_only_its_own_snapshots() {
+    disk("root", "r", 1, 1001);
+    disk("copy", "c", 1005);
+    replaces(1, "r", 1, 1001);
+    taken("db", 0, 2, "GuestAgent Online", "root=r");
+    taken("db", 1000, 1006, "GuestAgent Online", "root=r", "copy=c");
+
+    assertThat(sources("copy")).containsExactly("none", "c");
+  }
+
+  @Test
+  void a_disk_that_was_renamed_keeps_the_snapshots_of_its_predecessor() {
+    disk("system", "new");
+    replaces(0, "old", 1);
+    taken("db", 0, 2, "GuestAgent Online", "root=old");
+
+    assertThat(sources("system")).containsExactly("old");
   }
 
   @ParameterizedTest
@@ -157,10 +204,11 @@ class CatalogTest {
         .endsWith("{claimName: new}, and remove dv from dataVolumeTemplates");
   }
 
-  private void disk(String name, String resource, int... seconds) {
+  private void disk(String name, String handle, int... seconds) {
+    String resource = handle.split("/", 2)[0];
     ObjectNode pv = JSON.objectNode();
     pv.putObject("metadata").put("name", resource);
-    pv.withObject("/spec/csi").put("volumeHandle", resource);
+    pv.withObject("/spec/csi").put("volumeHandle", handle);
     disks.add(
         new DiskHistory(
             new VmDisk(name, JSON.objectNode(), pv),
@@ -169,6 +217,22 @@ class CatalogTest {
                 .mapToObj(at -> snapshot(resource, NIGHT.plusSeconds(at)))
                 .toList(),
             List.of(new Placement("east-1", "vms"), new Placement("west-1", "vms"))));
+  }
+
+  /** Lets a disk have the snapshots of a resource that it has replaced, or is a copy of. */
+  private void replaces(int disk, String resource, int... seconds) {
+    DiskHistory own = disks.get(disk);
+    List<Snapshot> all = new ArrayList<>(own.snapshots());
+    Arrays.stream(seconds).forEach(at -> all.add(snapshot(resource, NIGHT.plusSeconds(at))));
+    disks.set(disk, new DiskHistory(own.disk(), own.resourceGroup(), all, own.replicas()));
+  }
+
+  /** The resource from which each point would restore a disk, oldest first. */
+  private List<String> sources(String disk) {
+    return catalog().points().stream()
+        .map(point -> point.snapshots().get(disk))
+        .map(snapshot -> snapshot == null ? "none" : snapshot.resource())
+        .toList();
   }
 
   private Snapshot snapshot(String resource, Instant at) {
@@ -200,6 +264,7 @@ class CatalogTest {
     return new Catalog(
         "db",
         disks,
+        others,
         shared,
         recorded,
         new Catalog.Nodes(Set.of("east-1", "east-2"), Set.of("west-1", "west-2"), online));

@@ -108,7 +108,7 @@ final class EverydayTeam {
       case FREE_SPACE -> when(linstor && !leftovers.volumes().isEmpty());
       case ATTACH_COPY ->
           vms.values().stream()
-              .filter(other -> isSaved && other != vm && other.site.equals(vm.site))
+              .filter(other -> isSaved && other.site.equals(vm.site))
               .filter(other -> other.isProtected() && other.addedDisks.size() < 2)
               .map(other -> other.name)
               .toList();

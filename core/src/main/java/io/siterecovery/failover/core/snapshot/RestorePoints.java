@@ -77,6 +77,22 @@ public final class RestorePoints {
         .toList();
   }
 
+  /**
+   * The resources whose snapshots count for a disk: its own, and those that it has replaced. One
+   * that is attached to the same VM beside it is another disk, which must not stand in for it.
+   */
+  public static List<String> lineage(
+      GroupVolume disk, List<String> predecessors, List<GroupVolume> all) {
+    List<String> attached =
+        all.stream()
+            .filter(other -> other.vm().equals(disk.vm()) && other.number() == disk.number())
+            .flatMap(other -> other.resource().stream())
+            .toList();
+    return Stream.concat(
+            disk.resource().stream(), predecessors.stream().filter(one -> !attached.contains(one)))
+        .toList();
+  }
+
   /** The other site's copy of a VM serves during a failover, and if the active site is unknown. */
   private static Optional<Member> member(GroupObservation observed, String vm) {
     return Stream.concat(
