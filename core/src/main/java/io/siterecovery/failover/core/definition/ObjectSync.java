@@ -72,7 +72,9 @@ record ObjectSync(
 
   private Optional<Step> writeBarrier(JsonNode object) {
     if (DefinitionPolicy.isDeleting(object)) {
-      return Optional.of(missing("is being deleted on " + direction().to()));
+      String why = "is being deleted on " + direction().to();
+      return Optional.of(
+          new Step.Report(new SyncProblem.Missing(id(), why, !pair.optional(), true)));
     }
     Optional<FencingToken> token =
         FencingToken.parse(DefinitionPolicy.annotation(object, ApiGroups.CLAIM));

@@ -13,8 +13,18 @@ public sealed interface SyncProblem {
   /** Whether the site cannot run the VM because of this problem. */
   boolean prevents();
 
-  /** The object does not exist at the other site. */
-  record Missing(ObjectRef id, String why, boolean prevents) implements SyncProblem {}
+  /**
+   * The object does not exist at the other site.
+   *
+   * @param isTerminating its predecessor there is being deleted, and the sync then continues
+   */
+  record Missing(ObjectRef id, String why, boolean prevents, boolean isTerminating)
+      implements SyncProblem {
+
+    public Missing(ObjectRef id, String why, boolean prevents) {
+      this(id, why, prevents, false);
+    }
+  }
 
   /**
    * The objects differ, and the difference stays because the group's {@code driftPolicy} is {@code

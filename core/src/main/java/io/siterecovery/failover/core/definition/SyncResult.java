@@ -79,6 +79,13 @@ public record SyncResult(
         : problems.stream().filter(SyncProblem::prevents).map(SyncResult::described).toList();
   }
 
+  /** Whether the sync cannot complete until a user acts. */
+  public boolean isStuck() {
+    return problems.stream()
+        .filter(SyncProblem::prevents)
+        .anyMatch(one -> !(one instanceof SyncProblem.Missing missing && missing.isTerminating()));
+  }
+
   /** The objects that the site lacks. An outdated one blocks only planned failovers. */
   public List<SyncProblem> unusableAt(ClusterId at) {
     return problems.stream()
@@ -98,7 +105,7 @@ public record SyncResult(
 
   private static String sentence(SyncProblem problem) {
     return switch (problem) {
-      case SyncProblem.Missing(var id, var why, _) -> id + " " + why;
+      case SyncProblem.Missing(var id, var why, _, _) -> id + " " + why;
       case SyncProblem.Refused(var id, var why, _) -> id + " was rejected: " + why;
       case SyncProblem.Orphaned(var id, var why) -> id + " " + why;
       case SyncProblem.Drifted(var id, var differences) ->

@@ -341,6 +341,16 @@ class DefinitionPolicyTest extends DefinitionScene {
   }
 
   @Test
+  void the_sync_waits_for_a_copy_that_is_being_deleted() throws Exception {
+    ObjectNode old = drifted("copy-of", "u1");
+    old.withObject("/metadata").put("deletionTimestamp", "2026-12-21T00:00:00Z");
+    assertThat(reported(mending, ResourceKind.VIRTUAL_MACHINE, VM, old))
+        .isInstanceOfSatisfying(
+            SyncProblem.Missing.class,
+            missing -> assertThat(missing.prevents() && missing.isTerminating()).isTrue());
+  }
+
+  @Test
   void mutations_by_the_cluster_are_recorded_and_reported() throws Exception {
     ObjectNode found = drifted("copy-of", "u1");
     found.withObject("/spec/template/spec/nodeSelector").put("site", "b");

@@ -84,6 +84,19 @@ class GroupReportTest extends GroupScene {
   }
 
   @Test
+  void a_group_has_not_failed_while_the_copies_of_its_vms_former_group_are_terminating() {
+    settled();
+    target.exists = false;
+    ObjectRef vm = new ObjectRef(ResourceKind.VIRTUAL_MACHINE, GROUP.namespace(), "vm");
+    definitions = found(new SyncProblem.Missing(vm, "is being deleted", true, true));
+    assertThat(statuses().getLast().status().state()).isEqualTo("Active");
+    assertThat(ready().status()).isEqualTo("False");
+
+    definitions = found(new SyncProblem.Missing(vm, "belongs to another group", true));
+    assertThat(statuses().getLast().status().state()).isEqualTo("Failed");
+  }
+
+  @Test
   void a_new_group_has_not_failed_because_its_vms_run_at_the_other_site() {
     ownership = Optional.of(Ownership.unclaimed());
     source.exists = false;

@@ -95,7 +95,7 @@ public final class GroupReport {
     this.sites = observed.sites().stream().map(Site::cluster).toList();
     this.replication =
         new ReplicationHealth(observed.replication(), sites, observed.activeSite(), observed.now());
-    this.validations = new GroupValidation(observed, this::isBeingCopiedTo);
+    this.validations = new GroupValidation(observed, this::willBeCopiedTo);
     this.tests = new TestHistory(observed);
     this.snapshots = new SnapshotReport(observed);
     this.startResources = new StartResources(observed);
@@ -267,6 +267,11 @@ public final class GroupReport {
   private boolean isBeingCopiedTo(ClusterId site) {
     return syncState().at().filter(site::equals).isPresent()
         && syncState().found().preventing(site).isEmpty();
+  }
+
+  /** The copies that a VM's former group has deleted can take a while to disappear. */
+  private boolean willBeCopiedTo(ClusterId site) {
+    return syncState().at().filter(site::equals).isPresent() && !syncState().found().isStuck();
   }
 
   /** Whether resources still have to be compared with or synced to the standby site. */
