@@ -1,5 +1,10 @@
 package io.siterecovery.common;
 
+import io.siterecovery.model.definition.DefinitionCopy;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.Optional;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
@@ -8,7 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What {@code pgctl restore} leaves on a VM and in LINSTOR for the control plane to act on. */
+/** Which disks {@code pgctl restore} restores, and what it leaves for the control plane. */
 public final class Restores {
 
   /**
@@ -53,6 +58,45 @@ public final class Restores {
       volume.set("persistentVolumeClaim", source.retain("hotpluggable"));
     }
     volume.withObject("/persistentVolumeClaim").put("claimName", claim);
+  }
+
+  /** The PVC of each volume that the guest writes to, in the order of the spec. */
+  public static Map<String, String> claims(JsonNode vm) {
+    JsonNode spec = vm.at("/spec/template/spec");
+    Map<String, String> claims = new LinkedHashMap<>();
+    for (JsonNode volume : spec.path("volumes")) {
+      String name = volume.path("name").asText();
+      JsonNode drive = device(vm, name).path("cdrom");
+      boolean isReadOnly = drive.isObject() && drive.path("readonly").asBoolean(true);
+      if (!DefinitionCopy.claimOf(volume).isEmpty() && !isReadOnly) {
+        claims.put(name, DefinitionCopy.claimOf(volume));
+      }
+    }
+    return claims;
+  }
+
+  /**
+   * How a disk of a VM is shared, to follow "is"; empty if no other VM has it or may have it.
+   *
+   * @param all the VMs of the namespace
+   */
+  public static Optional<String> sharing(
+      JsonNode vm, String volume, String claim, List<JsonNode> all) {
+    return all.stream()
+        .filter(one -> claims(one).containsValue(claim))
+        .map(one -> one.at("/metadata/name").asText())
+        .filter(name -> !name.equals(vm.at("/metadata/name").asText()))
+        .findFirst()
+        .map("shared with VM "::concat)
+        .or(() -> Optional.of("shareable").filter(_ -> device(vm, volume).path("shareable").asBoolean()));
+  }
+
+  private static JsonNode device(JsonNode vm, String volume) {
+    return vm.at("/spec/template/spec/domain/devices/disks")
+        .valueStream()
+        .filter(disk -> disk.path("name").asText().equals(volume))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
   }
 
   /** Where a replica is stored. */

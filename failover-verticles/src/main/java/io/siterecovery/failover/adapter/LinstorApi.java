@@ -53,6 +53,7 @@ public final class LinstorApi {
    * @param flags empty while it is being taken, and for ever if that was interrupted
    * @param sizesKib by number of the volume
    * @param members as in {@link #members}
+   * @param origin the PVC that the resource was recorded for when the snapshot was taken
    */
   public record Snapshot(
       String name,
@@ -61,7 +62,8 @@ public final class LinstorApi {
       Set<String> flags,
       Map<Integer, Long> sizesKib,
       Map<Integer, String> members,
-      Optional<Instant> at) {
+      Optional<Instant> at,
+      Optional<VolumeOrigin> origin) {
 
     public boolean isSuccessful() {
       return flags.contains("SUCCESSFUL");
@@ -208,7 +210,8 @@ public final class LinstorApi {
         members(snapshot.path("volume_definitions"), "volume_definition_props"),
         Optional.of(snapshot.at("/snapshots/0/create_timestamp"))
             .filter(JsonNode::isNumber)
-            .map(millis -> Instant.ofEpochMilli(millis.asLong())));
+            .map(millis -> Instant.ofEpochMilli(millis.asLong())),
+        VolumeOrigin.of(snapshot.path("resource_definition_props")));
   }
 
   /** By number, what identifies each volume of a consistency group; empty for other volumes. */

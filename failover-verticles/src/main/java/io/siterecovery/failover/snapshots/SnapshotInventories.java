@@ -1,5 +1,6 @@
 package io.siterecovery.failover.snapshots;
 
+import io.siterecovery.failover.adapter.DiskSnapshots;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -44,9 +45,6 @@ final class SnapshotInventories {
 
   /** After a failure, and while LINSTOR and Kubernetes disagree about a node. */
   private static final Duration RETRY = Duration.ofSeconds(15);
-
-  /** Keeps a URL within what LINSTOR accepts. */
-  private static final int RESOURCES_PER_CALL = 50;
 
   /** What a reading depends on. A node that is replaced leaves its peers' configuration. */
   private record Occasion(
@@ -139,59 +137,18 @@ final class SnapshotInventories {
     }
     await(route.refresh());
     LinstorApi linstor = new LinstorApi(route);
-    Map<GroupVolume, List<String>> lineages = lineages(linstor, observed.group(), occasion.disks());
-    List<LinstorApi.Snapshot> all = new ArrayList<>();
-    batches(lineages.values().stream().flatMap(List::stream))
-        .forEach(some -> all.addAll(linstor.snapshots(some)));
+    DiskSnapshots found = DiskSnapshots.read(linstor, observed.group().namespace(), occasion.disks());
     Map<GroupVolume, List<DiskSnapshot>> disks = new HashMap<>();
-    for (var disk : lineages.entrySet()) {
-      List<LinstorApi.Snapshot> own =
-          all.stream().filter(one -> disk.getValue().contains(one.resource())).toList();
-      disks.put(disk.getKey(), restorable(linstor, disk.getKey(), own));
-    }
+    found.restorable().forEach((disk, own) -> disks.put(disk, own.stream().map(one -> new DiskSnapshot(one.at().orElseThrow(), one.nodes())).toList()));
     Map<Unfinished, Instant> before =
         observed.snapshots().inventory().map(SnapshotInventory::unfinished).orElse(Map.of());
     Map<Unfinished, Instant> unfinished =
-        all.stream()
+        found.all().stream()
             .filter(one -> one.flags().isEmpty())
             .map(one -> new Unfinished(one.resource(), one.name()))
             .collect(Collectors.toMap(one -> one, one -> before.getOrDefault(one, now)));
     return new SnapshotInventory(
         now, occasion.objects(), disks, await(linstor.onlineNodesAsync()), unfinished);
-  }
-
-  /** For each disk, its resource and those that it has replaced. */
-  private static Map<GroupVolume, List<String>> lineages(
-      LinstorApi linstor, GroupId group, List<GroupVolume> disks) {
-    Map<String, JsonNode> properties = new HashMap<>();
-    batches(disks.stream().flatMap(disk -> disk.resource().stream()))
-        .forEach(some -> properties.putAll(linstor.properties(some)));
-    Map<GroupVolume, List<String>> lineages = new HashMap<>();
-    for (GroupVolume disk : disks) {
-      String resource = disk.resource().orElseThrow();
-      JsonNode own = properties.getOrDefault(resource, MissingNode.getInstance());
-      List<String> predecessors = Restores.predecessors(own, group.namespace(), disk.vm());
-      lineages.put(disk, RestorePoints.lineage(disk, predecessors, disks));
-    }
-    return lineages;
-  }
-
-  private static List<List<String>> batches(Stream<String> resources) {
-    return resources.distinct().gather(Gatherers.windowFixed(RESOURCES_PER_CALL)).toList();
-  }
-
-  /** A consistency group gives the number of a deleted volume to the next one. */
-  private static List<DiskSnapshot> restorable(
-      LinstorApi linstor, GroupVolume disk, List<LinstorApi.Snapshot> snapshots) {
-    String member =
-        snapshots.stream().flatMap(one -> one.members().values().stream()).allMatch(String::isEmpty)
-            ? ""
-            : linstor.members(disk.resource().orElseThrow()).getOrDefault(disk.number(), "");
-    return snapshots.stream()
-        .filter(LinstorApi.Snapshot::isRestorable)
-        .filter(one -> member.equals(one.members().get(disk.number())))
-        .flatMap(one -> one.at().map(at -> new DiskSnapshot(at, one.nodes())).stream())
-        .toList();
   }
 
   private void warn(GroupId group, Optional<Warning> now) {

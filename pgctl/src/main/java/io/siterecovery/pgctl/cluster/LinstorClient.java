@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.cluster;
 
+import io.siterecovery.common.RestorePoint;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -42,7 +43,7 @@ public final class LinstorClient {
    * @param volumes by their numbers
    */
   public record Snapshot(
-      String resource, String name, Instant at, List<String> nodes, Map<Integer, Volume> volumes) {}
+      String resource, String name, Instant at, List<String> nodes, Map<Integer, Volume> volumes) implements RestorePoint.Part {}
 
   /**
    * @param member identifies a volume of a consistency group, whose number is used again after it

@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.common.RestorePoint;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.deployment.ReplicaRepair;
@@ -61,7 +62,7 @@ record Catalog(
    * Oldest first. Another VM's snapshots are left out: it may share a disk, or have got one that
    * this VM had before a restore.
    */
-  List<RestorePoint> points() {
+  List<RestorePoint<Snapshot>> points() {
     Map<String, List<Snapshot>> byDisk = new HashMap<>();
     for (DiskHistory disk : disks) {
       byDisk.put(
@@ -117,7 +118,7 @@ record Catalog(
    * The objects that name the other VM may be gone with their site. Shared disks alone are this
    * VM's snapshot only if it had none of its other disks yet.
    */
-  private boolean isRestOfAnotherVm(RestorePoint point) {
+  private boolean isRestOfAnotherVm(RestorePoint<Snapshot> point) {
     List<String> lacking = point.lacking(names());
     return !lacking.isEmpty()
         && shared.containsAll(point.snapshots().keySet())
@@ -125,7 +126,7 @@ record Catalog(
             .allMatch(one -> lacking.stream().anyMatch(one.volumes()::containsKey));
   }
 
-  Consistency consistency(RestorePoint point) {
+  Consistency consistency(RestorePoint<Snapshot> point) {
     List<Consistency> said =
         takers(point).stream().map(VmSnapshot::consistency).distinct().toList();
     if (Set.copyOf(point.snapshots().values()).size() == 1
@@ -136,7 +137,7 @@ record Catalog(
   }
 
   /** The names of all disks that KubeVirt saved with the point, as far as that is known. */
-  List<String> saved(RestorePoint point) {
+  List<String> saved(RestorePoint<Snapshot> point) {
     return takers(point).stream()
         .flatMap(one -> one.volumes().keySet().stream())
         .distinct()
@@ -144,7 +145,7 @@ record Catalog(
   }
 
   /** The node to restore on: preferably one at the VM's site that has the current disk. */
-  Optional<String> node(DiskHistory disk, RestorePoint point) {
+  Optional<String> node(DiskHistory disk, RestorePoint<Snapshot> point) {
     return onlineNodes(disk, point)
         .max(
             Comparator.<String, Boolean>comparing(nodes.here()::contains)
@@ -152,12 +153,12 @@ record Catalog(
   }
 
   /** Whether each disk that the point has is on an online node. */
-  boolean isOnline(RestorePoint point) {
+  boolean isOnline(RestorePoint<Snapshot> point) {
     return disksOf(point).allMatch(disk -> node(disk, point).isPresent());
   }
 
   /** The sites that could restore the point without the other one. */
-  List<String> sites(RestorePoint point, String here, String there) {
+  List<String> sites(RestorePoint<Snapshot> point, String here, String there) {
     List<String> sites = new ArrayList<>();
     for (boolean isHere : List.of(true, false)) {
       if (disksOf(point)
@@ -171,18 +172,18 @@ record Catalog(
     return sites;
   }
 
-  private Stream<DiskHistory> disksOf(RestorePoint point) {
+  private Stream<DiskHistory> disksOf(RestorePoint<Snapshot> point) {
     return disks.stream().filter(disk -> point.snapshots().containsKey(disk.disk().name()));
   }
 
-  private Stream<String> onlineNodes(DiskHistory disk, RestorePoint point) {
+  private Stream<String> onlineNodes(DiskHistory disk, RestorePoint<Snapshot> point) {
     return Optional.ofNullable(point.snapshots().get(disk.disk().name())).stream()
         .flatMap(snapshot -> snapshot.nodes().stream())
         .filter(node -> nodes.online().contains(node) && disk.isOfDeployment(node, nodes));
   }
 
   /** This VM's snapshots that may have taken all of the point. */
-  private List<VmSnapshot> takers(RestorePoint point) {
+  private List<VmSnapshot> takers(RestorePoint<Snapshot> point) {
     Set<Snapshot> all = Set.copyOf(point.snapshots().values());
     return all.stream()
         .flatMap(one -> takers(one).stream())

@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.common.RestorePoint;
 import java.util.Optional;
 import java.util.Set;
 

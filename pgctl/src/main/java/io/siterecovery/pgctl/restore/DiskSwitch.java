@@ -85,7 +85,7 @@ record DiskSwitch(
       throw refusal(
           "the disks were not switched, because a failover has begun. Run this command again when it has finished");
     }
-    if (!VmDisk.claims(now).equals(VmDisk.claims(vm.object()))) {
+    if (!Restores.claims(now).equals(Restores.claims(vm.object()))) {
       throw refusal(
           "the disks were not switched, because those of VM %s have changed. Run this command again"
               .formatted(vm.name()));

@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
+import io.siterecovery.common.RestorePoint;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.resource.Timestamps;
 import java.util.List;
@@ -10,7 +12,7 @@ record PointList(Catalog catalog, String site, String otherSite) {
   /** Newest first. Scripts may read the columns by position, so new ones go to the end. */
   List<String> lines() {
     Table table = new Table("TIME", "AGE", "DISKS", "STATUS", "SITES", "CONSISTENCY");
-    for (RestorePoint point : catalog.points().reversed()) {
+    for (RestorePoint<Snapshot> point : catalog.points().reversed()) {
       List<String> lacking = point.lacking(catalog.names());
       List<String> sites = catalog.sites(point, site, otherSite);
       table.row(

@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.common.PointInTime;
+import io.siterecovery.common.RestorePoint;
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -58,7 +60,7 @@ final class Restore {
     list.lines().forEach(terminal::println);
     terminal.println("");
     terminal.println(
-        "To restore one, run: " + command(list.options(VmDisk.claims(vm.object()).size())));
+        "To restore one, run: " + command(list.options(Restores.claims(vm.object()).size())));
     return Outcome.SUCCEEDED;
   }
 
@@ -72,11 +74,11 @@ final class Restore {
     }
     LinstorClient linstor = linstor();
     Catalog catalog = Catalog.read(vm, disks, linstor);
-    List<RestorePoint> points = catalog.points();
+    List<RestorePoint<Snapshot>> points = catalog.points();
     if (points.isEmpty()) {
       throw refusal(noSnapshots());
     }
-    RestorePoint point = at.select(points, catalog.names());
+    RestorePoint<Snapshot> point = AtOption.select(at, points, catalog.names());
     VmDisk.requireWholeGroups(
         vm,
         disks,
@@ -147,7 +149,7 @@ final class Restore {
 
   /** Switches to PVCs that exist: those from before a restore, or from {@code --copy-only}. */
   Outcome switchTo(Map<String, String> claims) {
-    Map<String, String> current = VmDisk.claims(vm.object());
+    Map<String, String> current = Restores.claims(vm.object());
     Map<String, String> after = new HashMap<>(current);
     after.putAll(claims);
     if (after.equals(current) && !vm.object().at("/metadata/annotations").has(Restores.HOLD)) {
@@ -205,7 +207,7 @@ final class Restore {
     return new ReplicaRepair(clusters, vm.zone()).linstor();
   }
 
-  private List<NewResource> plan(Catalog catalog, RestorePoint point, LinstorClient linstor) {
+  private List<NewResource> plan(Catalog catalog, RestorePoint<Snapshot> point, LinstorClient linstor) {
     return catalog.disks().stream()
         .collect(
             Collectors.groupingBy(
@@ -217,7 +219,7 @@ final class Restore {
   }
 
   private NewResource plan(
-      Catalog catalog, List<DiskHistory> together, RestorePoint point, LinstorClient linstor) {
+      Catalog catalog, List<DiskHistory> together, RestorePoint<Snapshot> point, LinstorClient linstor) {
     DiskHistory disk = together.getFirst();
     Snapshot snapshot = Objects.requireNonNull(point.snapshots().get(disk.disk().name()));
     String node =
@@ -231,7 +233,7 @@ final class Restore {
     return NewResource.plan(vm, together, snapshot, node, linstor);
   }
 
-  private void preview(List<NewDisk> fresh, RestorePoint point) {
+  private void preview(List<NewDisk> fresh, RestorePoint<Snapshot> point) {
     terminal.println(
         "Restore VM %s/%s on %s to %s (%s ago)"
             .formatted(
@@ -254,7 +256,7 @@ final class Restore {
   }
 
   /** What the user cannot tell from the point's time. */
-  private void describe(Catalog catalog, RestorePoint point) {
+  private void describe(Catalog catalog, RestorePoint<Snapshot> point) {
     Consistency consistency = catalog.consistency(point);
     if (consistency.matches() || point.snapshots().size() == 1) {
       terminal.sentence("", "", consistency.sentence(point.apart()));
@@ -310,7 +312,7 @@ final class Restore {
       Runnable beforeSwitch,
       RestoreEvent event,
       List<String> described) {
-    Map<String, String> previous = VmDisk.claims(vm.object());
+    Map<String, String> previous = Restores.claims(vm.object());
     previous.keySet().retainAll(claims.keySet());
     return new DiskSwitch(clusters, vm, claims, timeout)
         .run(
@@ -325,7 +327,7 @@ final class Restore {
 
   /** KubeVirt rejects a VM that has a template for a DataVolume that it does not use. */
   static String gitAdvice(JsonNode vm, String disk, String claim) {
-    String previous = VmDisk.claims(vm).getOrDefault(disk, "");
+    String previous = Restores.claims(vm).getOrDefault(disk, "");
     boolean hasTemplate =
         vm.at("/spec/dataVolumeTemplates")
             .valueStream()

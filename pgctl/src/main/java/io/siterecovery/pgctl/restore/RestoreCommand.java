@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.common.Restores;
+import io.siterecovery.common.PointInTime;
 import io.siterecovery.pgctl.cli.Seconds;
 import io.siterecovery.pgctl.cli.UsageError;
 import io.siterecovery.pgctl.cluster.ApiServer;
@@ -47,7 +49,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      converter = PointInTime.Reader.class,
+      converter = AtOption.class,
       description = "Restore the snapshot of this time, such as 2027-01-09T03:00Z, or latest.")
   private @Nullable PointInTime at;
 
@@ -131,7 +133,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private Map<String, String> selected(ProtectedVm vm) {
-    Map<String, String> claims = VmDisk.claims(vm.object());
+    Map<String, String> claims = Restores.claims(vm.object());
     for (String disk : disks.isEmpty() ? switchTo.keySet() : disks) {
       if (!claims.containsKey(disk)) {
         throw new UsageError(

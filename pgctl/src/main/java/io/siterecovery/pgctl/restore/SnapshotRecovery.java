@@ -1,5 +1,7 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
+import io.siterecovery.common.RestorePoint;
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import io.siterecovery.model.DataLossText;
@@ -26,7 +28,7 @@ import java.util.stream.Collectors;
  * the transfer. An interruption therefore leaves either unused PVCs, or a Failover that goes on.
  */
 record SnapshotRecovery(
-    Connection clusters, ProtectedVm vm, RestorePoint point, List<NewDisk> disks) {
+    Connection clusters, ProtectedVm vm, RestorePoint<Snapshot> point, List<NewDisk> disks) {
 
   /**
    * @param createDisks runs once the control plane and the user have agreed

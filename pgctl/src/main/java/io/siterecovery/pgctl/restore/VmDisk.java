@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.common.Restores;
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -23,21 +24,6 @@ import java.util.function.Predicate;
 record VmDisk(String name, JsonNode pvc, JsonNode pv) {
 
   private static final String DRIVER = "linstor.csi.linbit.com";
-
-  /** The PVC of each volume that the guest writes to, in the order of the spec. */
-  static Map<String, String> claims(JsonNode vm) {
-    JsonNode spec = vm.at("/spec/template/spec");
-    Map<String, String> claims = new LinkedHashMap<>();
-    for (JsonNode volume : spec.path("volumes")) {
-      String name = volume.path("name").asText();
-      JsonNode drive = device(vm, name).path("cdrom");
-      boolean isReadOnly = drive.isObject() && drive.path("readonly").asBoolean(true);
-      if (!DefinitionCopy.claimOf(volume).isEmpty() && !isReadOnly) {
-        claims.put(name, DefinitionCopy.claimOf(volume));
-      }
-    }
-    return claims;
-  }
 
   /**
    * @param claims the PVC to read for each of the VM's volumes
@@ -121,7 +107,7 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
 
   /** The VM's disks other than these, as far as they are bound. */
   static List<VmDisk> others(ProtectedVm vm, List<VmDisk> disks) {
-    Map<String, String> claims = claims(vm.object());
+    Map<String, String> claims = Restores.claims(vm.object());
     disks.forEach(disk -> claims.remove(disk.name()));
     List<VmDisk> others = new ArrayList<>();
     claims.forEach(
@@ -166,28 +152,10 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
     Map<String, String> shared = new LinkedHashMap<>();
     List<JsonNode> all = vm.api().list(ResourceKind.VIRTUAL_MACHINE, vm.namespace());
     for (VmDisk disk : disks) {
-      Optional<String> other =
-          all.stream()
-              .filter(one -> claims(one).containsValue(disk.claim()))
-              .map(one -> one.at("/metadata/name").asText())
-              .filter(name -> !name.equals(vm.name()))
-              .findFirst();
-      if (other.isPresent() || device(vm.object(), disk.name()).path("shareable").asBoolean()) {
-        shared.put(
-            disk.name(),
-            "PVC %s is %s"
-                .formatted(disk.claim(), other.map("shared with VM "::concat).orElse("shareable")));
-      }
+      Restores.sharing(vm.object(), disk.name(), disk.claim(), all)
+          .ifPresent(how -> shared.put(disk.name(), "PVC %s is %s".formatted(disk.claim(), how)));
     }
     return shared;
-  }
-
-  private static JsonNode device(JsonNode vm, String volume) {
-    return vm.at("/spec/template/spec/domain/devices/disks")
-        .valueStream()
-        .filter(disk -> disk.path("name").asText().equals(volume))
-        .findFirst()
-        .orElse(MissingNode.getInstance());
   }
 
   String claim() {

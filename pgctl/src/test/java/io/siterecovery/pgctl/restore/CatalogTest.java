@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.common.RestorePoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -46,7 +47,7 @@ class CatalogTest {
     taken("db", 0, 6, indications, "root=r", "data=d");
 
     assertThat(rows()).containsExactly("2/2, 4 s apart|Ready|east,west|" + label);
-    RestorePoint point = catalog().points().getFirst();
+    RestorePoint<Snapshot> point = catalog().points().getFirst();
     assertThat(catalog().consistency(point).sentence(point.apart())).endsWith(sentence);
   }
 
@@ -173,13 +174,11 @@ class CatalogTest {
   @Test
   void the_listed_time_of_a_ready_point_selects_it_beside_a_partial_one_of_that_second() {
     Snapshot early = snapshot("r", NIGHT);
-    RestorePoint whole = new RestorePoint(Map.of("root", early, "data", early));
-    RestorePoint part = new RestorePoint(Map.of("root", snapshot("r", NIGHT.plusMillis(500))));
+    RestorePoint<Snapshot> whole = new RestorePoint<>(Map.of("root", early, "data", early));
+    RestorePoint<Snapshot> part = new RestorePoint<>(Map.of("root", snapshot("r", NIGHT.plusMillis(500))));
 
     assertThat(
-            new PointInTime.Reader()
-                .convert(whole.time().toString())
-                .select(List.of(whole, part), List.of("root", "data")))
+            AtOption.select(new AtOption().convert(whole.time().toString()), List.of(whole, part), List.of("root", "data")))
         .isEqualTo(whole);
   }
 

@@ -1,5 +1,6 @@
 package io.siterecovery.pgctl.restore;
 
+import io.siterecovery.common.RestorePoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,14 +81,12 @@ class RestorePointTest {
   @ParameterizedTest
   @ValueSource(strings = {"2027-01-09T03:00", "2027-01-09", "yesterday", ""})
   void a_time_needs_its_zone(String time) {
-    assertThatThrownBy(() -> new PointInTime.Reader().convert(time))
+    assertThatThrownBy(() -> new AtOption().convert(time))
         .hasMessageContaining("with its zone");
   }
 
-  private static RestorePoint select(String time, List<String> disks) {
-    return new PointInTime.Reader()
-        .convert(time)
-        .select(RestorePoint.of(Map.of("root", snapshots("4 40 " + (DAY + 4))), _ -> false), disks);
+  private static RestorePoint<Snapshot> select(String time, List<String> disks) {
+    return AtOption.select(new AtOption().convert(time), RestorePoint.of(Map.of("root", snapshots("4 40 " + (DAY + 4))), _ -> false), disks);
   }
 
   private static List<Snapshot> snapshots(String seconds) {

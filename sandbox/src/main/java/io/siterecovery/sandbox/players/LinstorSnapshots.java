@@ -107,6 +107,7 @@ final class LinstorSnapshots {
       }
     }
     snapshot.flags().forEach(flag -> json.withArray("flags").add(flag));
+    json.set("resource_definition_props", snapshot.properties().deepCopy());
     ArrayNode volumes = json.putArray("volume_definitions");
     for (int number = 0; number < snapshot.kib().size(); number++) {
       volumes.addObject().put("volume_number", number).put("size_kib", snapshot.kib().get(number));

@@ -1,5 +1,7 @@
 package io.siterecovery.failover.core.messages;
 
+import java.util.List;
+import java.time.Instant;
 import io.siterecovery.common.OutOfService;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -144,7 +146,23 @@ public final class Commands {
   }
 
   public static String listSnapshots(GroupId group, String vm) {
-    return "pgctl restore %s -n %s --list".formatted(vm, group.namespace());
+    return listSnapshots(group.namespace(), vm);
+  }
+
+  public static String listSnapshots(String namespace, String vm) {
+    return "pgctl restore %s -n %s --list".formatted(vm, namespace);
+  }
+
+  /**
+   * Restores a VM to the snapshot of a time.
+   *
+   * @param disks empty for all
+   */
+  public static String restore(
+      String namespace, String vm, Instant at, List<String> disks, boolean copyOnly) {
+    return "pgctl restore %s -n %s --at %s".formatted(vm, namespace, at)
+        + (disks.isEmpty() ? "" : " --disk " + String.join(",", disks))
+        + (copyOnly ? " --copy-only" : "");
   }
 
   public static String restoreLatest(String namespace, String vm) {

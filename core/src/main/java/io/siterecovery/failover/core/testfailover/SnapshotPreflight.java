@@ -137,9 +137,9 @@ public final class SnapshotPreflight {
           linstor.replicas().stream()
               .filter(r -> r.resource().equals(disk.resource()) && r.diskful())
               .toList();
-      VolumeOrigin owner = linstor.owners().get(disk.resource());
-      if (owner != null && !mayBelongTo(owner, namespace, disk)) {
-        refusals.add(name + " " + owner.mismatch());
+      Optional<String> foreign = foreign(disk, namespace, linstor);
+      if (foreign.isPresent()) {
+        refusals.add(foreign.get());
         continue;
       }
       for (Replica replica : all) {
@@ -174,6 +174,13 @@ public final class SnapshotPreflight {
             .toList();
     refusals.addAll(space.refusals(copied, linstor.pools()));
     return new Verdict(Map.copyOf(nodes), refusals.stream().distinct().toList());
+  }
+
+  /** Why the data of a disk may be another namespace's. */
+  public static Optional<String> foreign(Wanted disk, String namespace, Linstor linstor) {
+    return Optional.ofNullable(linstor.owners().get(disk.resource()))
+        .filter(owner -> !mayBelongTo(owner, namespace, disk))
+        .map(owner -> "disk %s (%s) %s".formatted(disk.claim(), disk.resource(), owner.mismatch()));
   }
 
   private static boolean mayBelongTo(VolumeOrigin owner, String namespace, Wanted disk) {

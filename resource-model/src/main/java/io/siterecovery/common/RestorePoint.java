@@ -1,7 +1,6 @@
-package io.siterecovery.pgctl.restore;
+package io.siterecovery.common;
 
 import io.siterecovery.model.DurationText;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -13,35 +12,43 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Snapshots of a VM's disks that belong together. Pure.
+ * Snapshots of a VM's disks that belong together.
  *
  * @param snapshots by the name of the disk; a disk may be missing
  */
-record RestorePoint(Map<String, Snapshot> snapshots) {
+public record RestorePoint<S extends RestorePoint.Part>(Map<String, S> snapshots) {
+
+  /** The snapshot of one disk. */
+  public interface Part {
+
+    /** When it was taken, by the clock of LINSTOR's controller. */
+    Instant at();
+  }
 
   /** KubeVirt takes the disks one after another, and by default gives up after this time. */
-  static final Duration MAX_SPREAD = Duration.ofMinutes(5);
+  public static final Duration MAX_SPREAD = Duration.ofMinutes(5);
 
-  private record Entry(String disk, Snapshot snapshot) {}
+  private record Entry<S>(String disk, S snapshot) {}
 
   /**
    * A way to divide the first snapshots into points.
    *
    * @param doubtful the number of points that nothing but their times holds together
    */
-  private record Division(List<RestorePoint> points, int doubtful, Duration spread) {
+  private record Division<S extends Part>(List<RestorePoint<S>> points, int doubtful, Duration spread) {
 
-    static final Comparator<Division> BEST_FIRST =
-        Comparator.comparingInt((Division one) -> one.points.size())
+    static final Comparator<Division<?>> BEST_FIRST =
+        Comparator.comparingInt((Division<?> one) -> one.points.size())
             .thenComparingInt(Division::doubtful)
             .thenComparing(Division::spread);
 
-    Division and(RestorePoint point, boolean isRecorded) {
-      return new Division(
+    Division<S> and(RestorePoint<S> point, boolean isRecorded) {
+      return new Division<>(
           Stream.concat(points.stream(), Stream.of(point)).toList(),
           doubtful + (isRecorded ? 0 : 1),
           spread.plus(point.spread()));
@@ -59,26 +66,26 @@ record RestorePoint(Map<String, Snapshot> snapshots) {
    *
    * @param isRecorded whether one VirtualMachineSnapshot has taken all of a point
    */
-  static List<RestorePoint> of(
-      Map<String, List<Snapshot>> byDisk, Predicate<RestorePoint> isRecorded) {
-    List<Entry> all =
+  public static <S extends Part> List<RestorePoint<S>> of(
+      Map<String, List<S>> byDisk, Predicate<RestorePoint<S>> isRecorded) {
+    List<Entry<S>> all =
         byDisk.entrySet().stream()
-            .flatMap(disk -> disk.getValue().stream().map(one -> new Entry(disk.getKey(), one)))
+            .flatMap(disk -> disk.getValue().stream().map(one -> new Entry<>(disk.getKey(), one)))
             .sorted(
-                Comparator.comparing((Entry one) -> one.snapshot.at()).thenComparing(Entry::disk))
+                Comparator.comparing((Entry<S> one) -> one.snapshot.at()).thenComparing(Entry::disk))
             .toList();
-    List<Division> best = new ArrayList<>(List.of(new Division(List.of(), 0, Duration.ZERO)));
+    List<Division<S>> best = new ArrayList<>(List.of(new Division<>(List.of(), 0, Duration.ZERO)));
     for (int end = 0; end < all.size(); end++) {
       Instant earliest = all.get(end).snapshot.at().minus(MAX_SPREAD);
-      Map<String, Snapshot> last = new HashMap<>();
-      List<Division> options = new ArrayList<>();
+      Map<String, S> last = new HashMap<>();
+      List<Division<S>> options = new ArrayList<>();
       for (int start = end; start >= 0; start--) {
-        Entry entry = all.get(start);
+        Entry<S> entry = all.get(start);
         if (entry.snapshot.at().isBefore(earliest)
             || last.put(entry.disk, entry.snapshot) != null) {
           break;
         }
-        RestorePoint point = new RestorePoint(Map.copyOf(last));
+        RestorePoint<S> point = new RestorePoint<>(Map.copyOf(last));
         options.add(best.get(start).and(point, isRecorded.test(point)));
       }
       best.add(Collections.min(options, Division.BEST_FIRST));
@@ -87,28 +94,41 @@ record RestorePoint(Map<String, Snapshot> snapshots) {
   }
 
   /** The time by which users name the point. */
-  Instant time() {
+  public Instant time() {
     return times().min(Comparator.naturalOrder()).orElseThrow().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  Duration spread() {
+  public Duration spread() {
     return Duration.between(
         times().min(Comparator.naturalOrder()).orElseThrow(),
         times().max(Comparator.naturalOrder()).orElseThrow());
   }
 
   /** For example "4 s apart"; empty if they are from one instant. */
-  Optional<String> apart() {
+  public Optional<String> apart() {
     return spread().isZero()
         ? Optional.empty()
         : Optional.of(DurationText.of(Math.ceilDiv(spread().toMillis(), 1000)) + " apart");
   }
 
-  List<String> lacking(Collection<String> disks) {
+  public List<String> lacking(Collection<String> disks) {
     return disks.stream().filter(disk -> !snapshots.containsKey(disk)).toList();
   }
 
+  /** Of another disk's snapshots, the one that was taken with this point. */
+  public Optional<S> closest(List<S> others) {
+    Function<S, Duration> distance =
+        other ->
+            times()
+                .map(at -> Duration.between(at, other.at()).abs())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    return others.stream()
+        .min(Comparator.comparing(distance))
+        .filter(other -> distance.apply(other).compareTo(MAX_SPREAD) <= 0);
+  }
+
   private Stream<Instant> times() {
-    return snapshots.values().stream().map(Snapshot::at);
+    return snapshots.values().stream().map(Part::at);
   }
 }

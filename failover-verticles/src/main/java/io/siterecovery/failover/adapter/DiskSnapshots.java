@@ -1,0 +1,76 @@
+package io.siterecovery.failover.adapter;
+
+import io.siterecovery.failover.core.snapshot.RestorePoints;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.siterecovery.common.Restores;
+import io.siterecovery.failover.adapter.LinstorApi.Snapshot;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/**
+ * LINSTOR's snapshots of some disks, and of the disks that they have replaced.
+ *
+ * @param all in any state
+ * @param restorable for each disk, the successful ones that have its volume, and a time
+ */
+public record DiskSnapshots(List<Snapshot> all, Map<GroupVolume, List<Snapshot>> restorable) {
+
+  /** Keeps a URL within what LINSTOR accepts. */
+  private static final int RESOURCES_PER_CALL = 50;
+
+  /**
+   * @param disks each with its resource
+   */
+  public static DiskSnapshots read(LinstorApi linstor, String namespace, List<GroupVolume> disks) {
+    Map<GroupVolume, List<String>> lineages = lineages(linstor, namespace, disks);
+    List<Snapshot> all = new ArrayList<>();
+    batches(lineages.values().stream().flatMap(List::stream))
+        .forEach(some -> all.addAll(linstor.snapshots(some)));
+    Map<GroupVolume, List<Snapshot>> restorable = new HashMap<>();
+    for (var disk : lineages.entrySet()) {
+      List<Snapshot> own =
+          all.stream().filter(one -> disk.getValue().contains(one.resource())).toList();
+      restorable.put(disk.getKey(), restorable(linstor, disk.getKey(), own));
+    }
+    return new DiskSnapshots(all, restorable);
+  }
+
+  /** For each disk, its resource and those that it has replaced. */
+  private static Map<GroupVolume, List<String>> lineages(
+      LinstorApi linstor, String namespace, List<GroupVolume> disks) {
+    Map<String, JsonNode> properties = new HashMap<>();
+    batches(disks.stream().flatMap(disk -> disk.resource().stream()))
+        .forEach(some -> properties.putAll(linstor.properties(some)));
+    Map<GroupVolume, List<String>> lineages = new HashMap<>();
+    for (GroupVolume disk : disks) {
+      String resource = disk.resource().orElseThrow();
+      JsonNode own = properties.getOrDefault(resource, MissingNode.getInstance());
+      List<String> predecessors = Restores.predecessors(own, namespace, disk.vm());
+      lineages.put(disk, RestorePoints.lineage(disk, predecessors, disks));
+    }
+    return lineages;
+  }
+
+  private static List<List<String>> batches(Stream<String> resources) {
+    return resources.distinct().gather(Gatherers.windowFixed(RESOURCES_PER_CALL)).toList();
+  }
+
+  /** A consistency group gives the number of a deleted volume to the next one. */
+  private static List<Snapshot> restorable(
+      LinstorApi linstor, GroupVolume disk, List<Snapshot> snapshots) {
+    String member =
+        snapshots.stream().flatMap(one -> one.members().values().stream()).allMatch(String::isEmpty)
+            ? ""
+            : linstor.members(disk.resource().orElseThrow()).getOrDefault(disk.number(), "");
+    return snapshots.stream()
+        .filter(one -> one.isRestorable() && one.at().isPresent())
+        .filter(one -> member.equals(one.members().get(disk.number())))
+        .toList();
+  }
+}
