@@ -543,4 +543,8 @@ spec:
                     maxItems: 4
                 required:
                 - type
+              earlierData:
+                description: "With spec.at, the times of the snapshots that the test uses, and the VMs that it leaves out."
+                type: string
+                maxLength: 1024
     storage: true

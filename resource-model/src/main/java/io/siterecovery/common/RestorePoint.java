@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -40,7 +39,8 @@ public record RestorePoint<S extends RestorePoint.Part>(Map<String, S> snapshots
    *
    * @param doubtful the number of points that nothing but their times holds together
    */
-  private record Division<S extends Part>(List<RestorePoint<S>> points, int doubtful, Duration spread) {
+  private record Division<S extends Part>(
+      List<RestorePoint<S>> points, int doubtful, Duration spread) {
 
     static final Comparator<Division<?>> BEST_FIRST =
         Comparator.comparingInt((Division<?> one) -> one.points.size())
@@ -72,7 +72,8 @@ public record RestorePoint<S extends RestorePoint.Part>(Map<String, S> snapshots
         byDisk.entrySet().stream()
             .flatMap(disk -> disk.getValue().stream().map(one -> new Entry<>(disk.getKey(), one)))
             .sorted(
-                Comparator.comparing((Entry<S> one) -> one.snapshot.at()).thenComparing(Entry::disk))
+                Comparator.comparing((Entry<S> one) -> one.snapshot.at())
+                    .thenComparing(Entry::disk))
             .toList();
     List<Division<S>> best = new ArrayList<>(List.of(new Division<>(List.of(), 0, Duration.ZERO)));
     for (int end = 0; end < all.size(); end++) {
@@ -115,17 +116,12 @@ public record RestorePoint<S extends RestorePoint.Part>(Map<String, S> snapshots
     return disks.stream().filter(disk -> !snapshots.containsKey(disk)).toList();
   }
 
-  /** Of another disk's snapshots, the one that was taken with this point. */
-  public Optional<S> closest(List<S> others) {
-    Function<S, Duration> distance =
-        other ->
-            times()
-                .map(at -> Duration.between(at, other.at()).abs())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-    return others.stream()
-        .min(Comparator.comparing(distance))
-        .filter(other -> distance.apply(other).compareTo(MAX_SPREAD) <= 0);
+  /** How far a snapshot is from the nearest one of this point. */
+  public Duration distance(Part other) {
+    return times()
+        .map(at -> Duration.between(at, other.at()).abs())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
   }
 
   private Stream<Instant> times() {

@@ -1,15 +1,15 @@
 package io.siterecovery.common;
 
-import io.siterecovery.model.definition.DefinitionCopy;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import java.util.Optional;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.definition.DefinitionCopy;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -88,7 +88,10 @@ public final class Restores {
         .filter(name -> !name.equals(vm.at("/metadata/name").asText()))
         .findFirst()
         .map("shared with VM "::concat)
-        .or(() -> Optional.of("shareable").filter(_ -> device(vm, volume).path("shareable").asBoolean()));
+        .or(
+            () ->
+                Optional.of("shareable")
+                    .filter(_ -> device(vm, volume).path("shareable").asBoolean()));
   }
 
   private static JsonNode device(JsonNode vm, String volume) {

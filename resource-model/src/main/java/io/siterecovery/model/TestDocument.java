@@ -32,6 +32,7 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
 
   ReportDocument write() {
     List<Finding> findings = new ArrayList<>(List.of(result()));
+    earlierData().ifPresent(findings::add);
     recoveryTime().ifPresent(findings::add);
     isolation().ifPresent(findings::add);
     if (status.cluster() != null) {
@@ -72,6 +73,16 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
             "The test was inconclusive: it does not show whether the group can be recovered.",
             why)
         : new Finding(Tone.DANGER, "The test failed." + share, why);
+  }
+
+  private Optional<Finding> earlierData() {
+    return Optional.ofNullable(status.earlierData())
+        .map(
+            which ->
+                new Finding(
+                    Tone.WARNING,
+                    "This test of an earlier time does not show whether the group can fail over now.",
+                    "Data: " + cause(which)));
   }
 
   private Optional<Finding> recoveryTime() {

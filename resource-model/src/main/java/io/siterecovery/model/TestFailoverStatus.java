@@ -58,7 +58,12 @@ public record TestFailoverStatus(
             maxLength = 1024)
         @Nullable String oldData,
     @Schema("With spec.keepNetworks, the networks that were created for the test.")
-        @Nullable KeptNetworks networks) {
+        @Nullable KeptNetworks networks,
+    @Schema(
+            value =
+                "With spec.at, the times of the snapshots that the test uses, and the VMs that it leaves out.",
+            maxLength = 1024)
+        @Nullable String earlierData) {
 
   /** The status before the first observation. */
   public static final TestFailoverStatus NONE = TestFailoverStatusBuilder.builder().build();
@@ -95,6 +100,7 @@ public record TestFailoverStatus(
         report,
         orderedBy,
         oldData,
+        null,
         null);
   }
 

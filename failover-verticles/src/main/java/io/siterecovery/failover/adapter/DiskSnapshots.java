@@ -1,11 +1,11 @@
 package io.siterecovery.failover.adapter;
 
-import io.siterecovery.failover.core.snapshot.RestorePoints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.common.Restores;
 import io.siterecovery.failover.adapter.LinstorApi.Snapshot;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
+import io.siterecovery.failover.core.snapshot.RestorePoints;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

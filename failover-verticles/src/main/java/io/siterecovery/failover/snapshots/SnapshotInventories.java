@@ -1,12 +1,9 @@
 package io.siterecovery.failover.snapshots;
 
-import io.siterecovery.failover.adapter.DiskSnapshots;
 import static io.vertx.core.Future.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import io.siterecovery.common.Restores;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.failover.adapter.DiskSnapshots;
 import io.siterecovery.failover.adapter.LinstorApi;
 import io.siterecovery.failover.adapter.LinstorRoute;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -27,15 +24,12 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.linstor.LinstorRefusal;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /**
  * Keeps each group's {@link SnapshotInventory} in the view. LINSTOR has no watch, so it is read at
@@ -137,9 +131,18 @@ final class SnapshotInventories {
     }
     await(route.refresh());
     LinstorApi linstor = new LinstorApi(route);
-    DiskSnapshots found = DiskSnapshots.read(linstor, observed.group().namespace(), occasion.disks());
+    DiskSnapshots found =
+        DiskSnapshots.read(linstor, observed.group().namespace(), occasion.disks());
     Map<GroupVolume, List<DiskSnapshot>> disks = new HashMap<>();
-    found.restorable().forEach((disk, own) -> disks.put(disk, own.stream().map(one -> new DiskSnapshot(one.at().orElseThrow(), one.nodes())).toList()));
+    found
+        .restorable()
+        .forEach(
+            (disk, own) ->
+                disks.put(
+                    disk,
+                    own.stream()
+                        .map(one -> new DiskSnapshot(one.at().orElseThrow(), one.nodes()))
+                        .toList()));
     Map<Unfinished, Instant> before =
         observed.snapshots().inventory().map(SnapshotInventory::unfinished).orElse(Map.of());
     Map<Unfinished, Instant> unfinished =

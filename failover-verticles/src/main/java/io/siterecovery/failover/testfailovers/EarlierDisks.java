@@ -119,7 +119,8 @@ record EarlierDisks(TestContext test, LinstorApi linstor, KubernetesApi site, Se
    */
   private boolean mayBeUsed(Snapshot snapshot) {
     return !snapshot.name().startsWith(TestContext.PREFIX)
-        && snapshot.origin().stream().allMatch(one -> one.allowsBindingIn(test.group().namespace()));
+        && snapshot.origin().stream()
+            .allMatch(one -> one.allowsBindingIn(test.group().namespace()));
   }
 
   private Stream<Member> atBothSites(String vm) {

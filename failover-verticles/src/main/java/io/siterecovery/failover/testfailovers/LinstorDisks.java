@@ -1,5 +1,6 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.common.PointInTime;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.adapter.LinstorApi;
@@ -10,6 +11,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.core.testfailover.CloneSpace;
+import io.siterecovery.failover.core.testfailover.EarlierCopies;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Verdict;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Wanted;
@@ -29,7 +31,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -138,17 +139,10 @@ final class LinstorDisks implements TestDisks {
     }
     Set<String> resources = new LinkedHashSet<>();
     disks.forEach(disk -> resources.add(disk.resource()));
-    List<PersistentVolumeFact> active =
-        test.observed().sites().stream()
-            .filter(other -> !other.cluster().equals(site.cluster()))
-            .flatMap(other -> other.members().stream())
-            .flatMap(member -> member.disks().stream())
-            .flatMap(disk -> disk.pv().stream())
-            .toList();
     Verdict verdict =
         SnapshotPreflight.of(
-            disks.stream().map(d -> d.boundBy(active, test.group().namespace())).toList(),
-            view.list(site.cluster().name(), ResourceKind.NODE, "").keySet(),
+            withBindings(test, site, disks),
+            nodes(site),
             test.group().namespace(),
             linstor.inspect(resources).withoutInterrupted(test.observed()),
             copySpace());
@@ -156,6 +150,31 @@ final class LinstorDisks implements TestDisks {
       faults.add("no snapshot was requested: " + String.join("; ", verdict.refusals()));
     }
     return copies(test, disks, verdict);
+  }
+
+  @Override
+  public Optional<EarlierCopies> prepareAt(
+      TestContext test, Site site, PointInTime at, List<String> faults) {
+    List<Wanted> disks = withBindings(test, site, wanted(site, faults));
+    return disks.isEmpty() || !faults.isEmpty()
+        ? Optional.empty()
+        : new EarlierDisks(test, linstor, ports.cluster(site.cluster().name()), nodes(site))
+            .plan(at, site.members(), disks, copySpace(), faults);
+  }
+
+  private Set<String> nodes(Site site) {
+    return Set.copyOf(view.list(site.cluster().name(), ResourceKind.NODE, "").keySet());
+  }
+
+  private static List<Wanted> withBindings(TestContext test, Site site, List<Wanted> disks) {
+    List<PersistentVolumeFact> active =
+        test.observed().sites().stream()
+            .filter(other -> !other.cluster().equals(site.cluster()))
+            .flatMap(other -> other.members().stream())
+            .flatMap(member -> member.disks().stream())
+            .flatMap(disk -> disk.pv().stream())
+            .toList();
+    return disks.stream().map(d -> d.boundBy(active, test.group().namespace())).toList();
   }
 
   private static List<Disk> copies(TestContext test, List<Wanted> disks, Verdict verdict) {
@@ -238,8 +257,11 @@ final class LinstorDisks implements TestDisks {
         report.accept("resource definition " + copy);
       }
     }
+    String snapshot = test.status().snapshot();
+    if (snapshot == null) {
+      return true; // The test has copied existing snapshots, which are not its own.
+    }
     for (String resource : SnapshotRequest.resources(test.status())) {
-      String snapshot = Objects.requireNonNull(test.status().snapshot());
       if (linstor.deleteSnapshot(resource, snapshot)) {
         report.accept("snapshot " + snapshot + " of " + resource);
       }

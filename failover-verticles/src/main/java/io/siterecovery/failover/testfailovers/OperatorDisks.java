@@ -1,11 +1,14 @@
 package io.siterecovery.failover.testfailovers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.PointInTime;
 import io.siterecovery.failover.adapter.SnapshotClasses;
 import io.siterecovery.failover.adapter.SnapshotClasses.GroupSupport;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.messages.Commands;
+import io.siterecovery.failover.core.testfailover.EarlierCopies;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight;
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight.SnapshotClass;
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
@@ -92,6 +95,15 @@ final class OperatorDisks implements TestDisks {
       }
     }
     return planned;
+  }
+
+  @Override
+  public Optional<EarlierCopies> prepareAt(
+      TestContext test, Site site, PointInTime at, List<String> faults) {
+    faults.add(
+        "the DRBD Operator's disks have no earlier snapshots, so their older data is only in the guests' own backups. To test the current replicas, run: "
+            + Commands.test(test.group()));
+    return Optional.empty();
   }
 
   private static Optional<Source> source(

@@ -29,8 +29,8 @@ final class SpaceWatch {
   /** Whether there are copies that could grow. */
   static boolean hasCopies(TestFailoverStatus status) {
     return status.removedAt() == null
-        && status.writePause() != null
-        && status.writePause().until() != null
+        && status.cluster() != null
+        && (status.writePause() == null || status.writePause().until() != null)
         && !TestFailoverPolicy.CLEANING.equals(status.phase());
   }
 

@@ -26,6 +26,9 @@ record TestContext(
     GroupObservation observed,
     Instant now) {
 
+  /** Begins the names of all tests' snapshots and copies in the storage. */
+  static final String PREFIX = "tf-";
+
   CustomResourceFact fact() {
     return resource.fact();
   }
@@ -68,7 +71,7 @@ record TestContext(
 
   /** The name of the test's snapshots, with which the names of its copies begin. */
   String snapshot() {
-    return "tf-" + uid();
+    return PREFIX + uid();
   }
 
   List<TestFailoverStatus.Disk> disks() {
@@ -77,6 +80,11 @@ record TestContext(
 
   String namespace() {
     return Objects.requireNonNullElse(spec().testNamespace(), CloneNames.DEFAULT_NAMESPACE);
+  }
+
+  /** Whether the copies come from existing snapshots, which the test must leave alone. */
+  boolean isEarlier() {
+    return spec().at() != null;
   }
 
   /** Whether the test is still queued. */

@@ -1,7 +1,9 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.common.PointInTime;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.testfailover.EarlierCopies;
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
 import io.siterecovery.model.TestFailoverStatus;
@@ -40,6 +42,14 @@ interface TestDisks {
    * @param faults collects the reasons why the test cannot run, each with a fix
    */
   List<Disk> prepare(TestContext test, Site site, List<String> faults);
+
+  /**
+   * Plans copies of existing snapshots instead.
+   *
+   * @param faults has the reason if the result is empty
+   */
+  Optional<EarlierCopies> prepareAt(
+      TestContext test, Site site, PointInTime at, List<String> faults);
 
   /** The status message while the snapshots are being taken. */
   String progressMessage();

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,7 +89,9 @@ final class TestMachines {
     BootOrder bootOrder = test.observed().bootOrder();
     Map<String, Guest> guests = guests(test, cluster);
     Map<String, Set<String>> waiting =
-        bootOrder.waitingToStart(vm -> isReady(guests, vm, bootOrder));
+        bootOrder.waitingToStart(
+            // A test at an earlier time leaves out the VMs that came later.
+            vm -> (test.isEarlier() && !guests.containsKey(vm)) || isReady(guests, vm, bootOrder));
     List<Machine> machines = new ArrayList<>();
     for (Machine machine : machines(test.status())) {
       if (MachineState.WAITING.matches(machine) && !waiting.containsKey(machine.name())) {
@@ -130,24 +133,33 @@ final class TestMachines {
             .flatMap(site -> site.members().stream())
             .filter(each -> each.name().equals(machine.name()))
             .findFirst();
+    Set<String> copied = test.disks().stream().map(Disk::claim).collect(Collectors.toSet());
+    Set<String> unsaved =
+        member.filter(_ -> test.isEarlier()).map(vm -> unsaved(vm, copied)).orElse(Set.of());
+    Set<String> absent = new HashSet<>(unsaved);
+    member.ifPresent(vm -> absent.addAll(vm.localDiscs()));
     test.objects(cluster)
         .createMachine(
-            test.group().namespace(),
-            machine.name(),
-            member.map(Member::localDiscs).orElse(Set.of()),
-            test.disks().stream().map(Disk::claim).collect(Collectors.toSet()),
-            test.shared().isPresent());
+            test.group().namespace(), machine.name(), absent, copied, test.shared().isPresent());
     return with(
         machine,
         MachineState.STARTING,
         test.now(),
         null,
-        member.flatMap(TestMachines::omissions).orElse(null));
+        member.flatMap(vm -> omissions(vm, unsaved)).orElse(null));
   }
 
-  private static Optional<String> omissions(Member member) {
+  private static Set<String> unsaved(Member vm, Set<String> copied) {
+    return vm.disks().stream()
+        .map(Member.Disk::claim)
+        .filter(claim -> !copied.contains(claim))
+        .collect(Collectors.toSet());
+  }
+
+  private static Optional<String> omissions(Member member, Set<String> unsaved) {
     return TestVmBuilder.omissions(
         member.localDiscs(),
+        unsaved,
         member
             .vm()
             .map(VirtualMachineFact::definition)
@@ -276,12 +288,10 @@ final class TestMachines {
         Stream.of(message, machine.message())
             .filter(Objects::nonNull)
             .collect(Collectors.joining("; "));
-    return TestFailoverStatusMachineBuilder.builder()
-        .name(machine.name())
+    return TestFailoverStatusMachineBuilder.builder(machine)
         .state(state.value())
         .since(since)
         .seconds(seconds)
-        .agent(machine.agent())
         .message(all.isEmpty() ? null : all)
         .build();
   }

@@ -1,11 +1,13 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.common.PointInTime;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.testfailover.EarlierCopies;
 import io.siterecovery.failover.core.testfailover.MachineState;
 import io.siterecovery.failover.core.testfailover.OldData;
 import io.siterecovery.failover.core.testfailover.ProbeJob;
@@ -90,6 +92,10 @@ final class TestPreparation {
     if (test.namespace().equals(test.group().namespace())) {
       return Optional.of("testNamespace must differ from the group's namespace");
     }
+    String at = test.spec().at();
+    if (at != null && PointInTime.parse(at).isEmpty()) {
+      return Optional.of("spec.at must be " + PointInTime.EXPECTED + "; create a new TestFailover");
+    }
     return invalidProbe(test);
   }
 
@@ -117,7 +123,8 @@ final class TestPreparation {
     if (site.filter(s -> !s.known()).isPresent()) {
       return site.map(s -> s.cluster().name() + " is unreachable");
     }
-    return site.flatMap(s -> disks.missingReports(s, test.now()));
+    // The agents only have to confirm that writes have resumed.
+    return site.filter(_ -> !test.isEarlier()).flatMap(s -> disks.missingReports(s, test.now()));
   }
 
   /** What a new group or member still lacks. Its replication can be healthy before that. */
@@ -149,13 +156,40 @@ final class TestPreparation {
         faults.add("VM " + member.name() + " does not exist on " + where.name());
       }
     }
-    List<Disk> planned = disks.prepare(test, site, faults);
+    String at = test.spec().at();
+    Optional<TestFailoverStatus> planned =
+        at == null
+            ? Optional.of(disks.prepare(test, site, faults))
+                .filter(all -> !all.isEmpty())
+                .map(all -> status(test, where, all))
+            : disks
+                .prepareAt(test, site, PointInTime.parse(at).orElseThrow(), faults)
+                .map(copies -> status(test, where, copies));
     if (planned.isEmpty() && faults.isEmpty()) {
       faults.add("the group has no disks to snapshot");
     }
+    planned
+        .filter(_ -> test.isEarlier())
+        .map(status -> TestMachines.machines(status).stream().map(Machine::name))
+        .flatMap(vms -> ProbeJob.withoutVm(test.probes(), vms.collect(Collectors.toSet())))
+        .ifPresent(why -> faults.add("at that time, " + why));
     return faults.isEmpty()
-        ? new Result.Ready(status(test, where, planned))
+        ? new Result.Ready(planned.orElseThrow())
         : new Result.Refused(String.join("; ", faults));
+  }
+
+  /** Nothing is paused, so the test begins with its volumes, and its time limit begins now. */
+  private static TestFailoverStatus status(
+      TestContext test, ClusterId where, EarlierCopies copies) {
+    return TestFailoverStatusBuilder.builder()
+        .phase(TestFailoverPolicy.VOLUMES)
+        .message("copying the disks from existing snapshots; production is not paused")
+        .startedAt(test.now())
+        .cluster(where.name())
+        .disks(copies.disks(test.snapshot()))
+        .earlierData(copies.description())
+        .virtualMachines(copies.machines(machines(test.observed(), where)))
+        .build();
   }
 
   private TestFailoverStatus status(TestContext test, ClusterId where, List<Disk> planned) {

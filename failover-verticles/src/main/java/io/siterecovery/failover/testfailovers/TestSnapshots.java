@@ -111,7 +111,10 @@ final class TestSnapshots {
 
   private Optional<Instant> planAndTake(TestContext test) {
     return switch (prepare(test)) {
-      case Result.Refused(String why) -> progress.refuse(test, why);
+      case Result.Refused(String why) ->
+          test.isEarlier() ? progress.abandon(test, why) : progress.refuse(test, why);
+      case Result.Ready(TestFailoverStatus next) when test.isEarlier() ->
+          progress.enter(test, next);
       case Result.Ready(TestFailoverStatus next) -> {
         // The status is stored first, so that the next instance knows of the snapshot and
         // resumes the writes.

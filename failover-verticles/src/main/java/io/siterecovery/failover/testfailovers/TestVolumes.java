@@ -16,11 +16,12 @@ final class TestVolumes {
 
   void create(TestContext test, TestObjects objects, LinstorApi linstor) {
     TestFailoverStatus status = test.status();
-    String snapshot = Objects.requireNonNull(status.snapshot());
     List<LinstorApi.Snapshot> taken = linstor.snapshots(SnapshotRequest.resources(status));
     objects.createNamespace();
     Set<String> made = new LinkedHashSet<>();
     for (Disk disk : SnapshotRequest.disks(status)) {
+      String snapshot = Objects.requireNonNullElse(disk.snapshot(), test.snapshot());
+      long size = size(disk, snapshot, taken);
       if (made.add(disk.copy())) {
         linstor.restore(
             disk.resource(),
@@ -30,17 +31,21 @@ final class TestVolumes {
             test.uid(),
             Map.of("namespace", test.namespace(), "name", test.names().of(disk.claim())));
       }
-      objects.createDisk(disk, test.group().namespace(), size(disk, snapshot, taken));
+      objects.createDisk(disk, test.group().namespace(), size);
     }
   }
 
   private static long size(Disk disk, String snapshot, List<LinstorApi.Snapshot> taken) {
     return taken.stream()
         .filter(s -> s.name().equals(snapshot) && s.resource().equals(disk.resource()))
+        .filter(LinstorApi.Snapshot::isRestorable)
         .map(s -> s.sizesKib().get(disk.volume()))
         .filter(Objects::nonNull)
         .findFirst()
         .orElseThrow(
-            () -> new LinstorRefusal("the snapshot of " + disk.resource() + " no longer exists"));
+            () ->
+                new LinstorRefusal(
+                    "the snapshot of disk %s (%s) was deleted before it could be copied. Start a new test"
+                        .formatted(disk.claim(), disk.resource())));
   }
 }

@@ -1,11 +1,11 @@
 package io.siterecovery.pgctl.cluster;
 
-import io.siterecovery.common.RestorePoint;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.Config;
+import io.siterecovery.common.RestorePoint;
 import io.siterecovery.model.ResourceKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,7 +43,8 @@ public final class LinstorClient {
    * @param volumes by their numbers
    */
   public record Snapshot(
-      String resource, String name, Instant at, List<String> nodes, Map<Integer, Volume> volumes) implements RestorePoint.Part {}
+      String resource, String name, Instant at, List<String> nodes, Map<Integer, Volume> volumes)
+      implements RestorePoint.Part {}
 
   /**
    * @param member identifies a volume of a consistency group, whose number is used again after it

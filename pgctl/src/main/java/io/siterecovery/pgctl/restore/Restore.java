@@ -1,10 +1,10 @@
 package io.siterecovery.pgctl.restore;
 
-import io.siterecovery.common.PointInTime;
-import io.siterecovery.common.RestorePoint;
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.PointInTime;
+import io.siterecovery.common.RestorePoint;
 import io.siterecovery.common.Restores;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
@@ -207,7 +207,8 @@ final class Restore {
     return new ReplicaRepair(clusters, vm.zone()).linstor();
   }
 
-  private List<NewResource> plan(Catalog catalog, RestorePoint<Snapshot> point, LinstorClient linstor) {
+  private List<NewResource> plan(
+      Catalog catalog, RestorePoint<Snapshot> point, LinstorClient linstor) {
     return catalog.disks().stream()
         .collect(
             Collectors.groupingBy(
@@ -219,7 +220,10 @@ final class Restore {
   }
 
   private NewResource plan(
-      Catalog catalog, List<DiskHistory> together, RestorePoint<Snapshot> point, LinstorClient linstor) {
+      Catalog catalog,
+      List<DiskHistory> together,
+      RestorePoint<Snapshot> point,
+      LinstorClient linstor) {
     DiskHistory disk = together.getFirst();
     Snapshot snapshot = Objects.requireNonNull(point.snapshots().get(disk.disk().name()));
     String node =

@@ -1,7 +1,7 @@
 package io.siterecovery.pgctl.restore;
 
-import io.siterecovery.common.Restores;
 import io.siterecovery.common.PointInTime;
+import io.siterecovery.common.Restores;
 import io.siterecovery.pgctl.cli.Seconds;
 import io.siterecovery.pgctl.cli.UsageError;
 import io.siterecovery.pgctl.cluster.ApiServer;

@@ -1,12 +1,11 @@
 package io.siterecovery.pgctl.restore;
 
-import io.siterecovery.common.Restores;
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.siterecovery.common.Restores;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.pgctl.cluster.Failure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

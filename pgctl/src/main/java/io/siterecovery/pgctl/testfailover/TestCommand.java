@@ -5,6 +5,7 @@ import static io.siterecovery.pgctl.resource.LenientRecords.orEmpty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.PointInTime;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
@@ -23,6 +24,7 @@ import io.siterecovery.pgctl.resource.GroupName;
 import io.siterecovery.pgctl.resource.Groups;
 import io.siterecovery.pgctl.resource.LenientRecords;
 import io.siterecovery.pgctl.resource.UserRequests;
+import io.siterecovery.pgctl.restore.AtOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -60,6 +62,14 @@ public final class TestCommand implements Callable<Integer> {
   private boolean keep;
 
   @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      converter = AtOption.class,
+      description =
+          "Start the copies from the snapshots of this time, such as 2027-01-09T03:00Z, or latest. This does not count as a test of the group.")
+  private @Nullable PointInTime at;
+
+  @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       converter = Seconds.class,
@@ -75,7 +85,9 @@ public final class TestCommand implements Callable<Integer> {
     String test = UserRequests.generateName(name.name(), "test");
     site.api()
         .create(
-            ApiServer.path(ResourceKind.TEST_FAILOVER, name.namespace()),
+            // An outdated CRD would drop the time, and the test would pause production.
+            ApiServer.path(ResourceKind.TEST_FAILOVER, name.namespace())
+                + (at == null ? "" : "?fieldValidation=Strict"),
             manifest(site, name, test));
     Terminal terminal = clusters.terminal();
     terminal.println("Test failover " + test + " of " + name + " on " + site.name());
@@ -95,7 +107,9 @@ public final class TestCommand implements Callable<Integer> {
     }
     int code = ended(terminal, end.get());
     terminal.println(
-        "  Save the report:  " + clusters.scoped("pgctl test-report " + name) + " > report.html");
+        "  Save the report:  "
+            + clusters.scoped("pgctl test-report " + name + (at == null ? "" : " --name " + test))
+            + " > report.html");
     TestFailoverStatus status = end.get();
     if (keep
         && status.cluster() != null
@@ -103,9 +117,31 @@ public final class TestCommand implements Callable<Integer> {
         && !"CleaningUp".equals(status.phase())) {
       terminal.println(
           "  List the test VMs:  " + kubectl + " get vm -n " + TestFailoverSpec.DEFAULT_NAMESPACE);
+      nextSteps(terminal, kubectl, status);
       terminal.println("  Remove the test VMs:  " + kubectl + " delete" + resource);
     }
     return code;
+  }
+
+  /** How to look into each copy of an earlier time, and how to go back to that time. */
+  private void nextSteps(Terminal terminal, String kubectl, TestFailoverStatus status) {
+    if (at == null) {
+      return;
+    }
+    String virtctl = kubectl.replaceFirst("kubectl", "virtctl");
+    for (var vm : orEmpty(status.virtualMachines())) {
+      if (vm.since() != null) {
+        terminal.println(
+            "  Open the console of %s:  %s console %1$s -n %s"
+                .formatted(vm.name(), virtctl, TestFailoverSpec.DEFAULT_NAMESPACE));
+      }
+    }
+    for (var vm : orEmpty(status.virtualMachines())) {
+      if (vm.restoreCommand() != null) {
+        terminal.println(
+            "  Restore %s to this snapshot:  %s".formatted(vm.name(), vm.restoreCommand()));
+      }
+    }
   }
 
   /** The cluster on which the group is not active. */
@@ -146,6 +182,9 @@ public final class TestCommand implements Callable<Integer> {
     ObjectNode spec = manifest.putObject("spec");
     spec.putObject("protectionGroupRef").put("name", name.name());
     spec.put("cleanupPolicy", keep ? "Manual" : "Automatic");
+    if (at != null) {
+      spec.put("at", at.text());
+    }
     return manifest;
   }
 

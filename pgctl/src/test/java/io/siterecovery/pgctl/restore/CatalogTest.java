@@ -1,10 +1,10 @@
 package io.siterecovery.pgctl.restore;
 
-import io.siterecovery.common.RestorePoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.RestorePoint;
 import io.siterecovery.common.Restores.Placement;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.cluster.LinstorClient.Volume;
@@ -175,10 +175,14 @@ class CatalogTest {
   void the_listed_time_of_a_ready_point_selects_it_beside_a_partial_one_of_that_second() {
     Snapshot early = snapshot("r", NIGHT);
     RestorePoint<Snapshot> whole = new RestorePoint<>(Map.of("root", early, "data", early));
-    RestorePoint<Snapshot> part = new RestorePoint<>(Map.of("root", snapshot("r", NIGHT.plusMillis(500))));
+    RestorePoint<Snapshot> part =
+        new RestorePoint<>(Map.of("root", snapshot("r", NIGHT.plusMillis(500))));
 
     assertThat(
-            AtOption.select(new AtOption().convert(whole.time().toString()), List.of(whole, part), List.of("root", "data")))
+            AtOption.select(
+                new AtOption().convert(whole.time().toString()),
+                List.of(whole, part),
+                List.of("root", "data")))
         .isEqualTo(whole);
   }
 

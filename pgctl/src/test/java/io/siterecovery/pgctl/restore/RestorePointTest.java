@@ -1,9 +1,9 @@
 package io.siterecovery.pgctl.restore;
 
-import io.siterecovery.common.RestorePoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.siterecovery.common.RestorePoint;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.time.Instant;
 import java.util.Comparator;
@@ -81,12 +81,14 @@ class RestorePointTest {
   @ParameterizedTest
   @ValueSource(strings = {"2027-01-09T03:00", "2027-01-09", "yesterday", ""})
   void a_time_needs_its_zone(String time) {
-    assertThatThrownBy(() -> new AtOption().convert(time))
-        .hasMessageContaining("with its zone");
+    assertThatThrownBy(() -> new AtOption().convert(time)).hasMessageContaining("with its zone");
   }
 
   private static RestorePoint<Snapshot> select(String time, List<String> disks) {
-    return AtOption.select(new AtOption().convert(time), RestorePoint.of(Map.of("root", snapshots("4 40 " + (DAY + 4))), _ -> false), disks);
+    return AtOption.select(
+        new AtOption().convert(time),
+        RestorePoint.of(Map.of("root", snapshots("4 40 " + (DAY + 4))), _ -> false),
+        disks);
   }
 
   private static List<Snapshot> snapshots(String seconds) {

@@ -25,6 +25,7 @@ public final class DiskWrites implements WriteLog {
   private final Map<String, Long> written = new HashMap<>();
   private final Map<String, Long> content = new HashMap<>();
   private final Map<String, Set<String>> lastDisks = new HashMap<>();
+  private final Map<String, Long> found = new HashMap<>();
   private final Map<String, String> copies = new HashMap<>();
   private final List<String> lost = new ArrayList<>();
   private final Supplier<List<String>> lostByDrbd;
@@ -50,6 +51,7 @@ public final class DiskWrites implements WriteLog {
         lost.add("%s started on %s with write %d of %d".formatted(vm, disk, has, all));
       }
     }
+    found.put(vm, disks.stream().mapToLong(d -> content.getOrDefault(d, 0L)).min().orElse(0));
     // The copy of a VM continues from its snapshot.
     disks.forEach(disk -> written.merge(vm, content.getOrDefault(disk, 0L), Math::max));
     guests.put(vm, new Guest(disks, System.nanoTime(), site));
@@ -95,6 +97,11 @@ public final class DiskWrites implements WriteLog {
   public synchronized long of(String vm) {
     account(vm);
     return written.getOrDefault(vm, 0L);
+  }
+
+  /** The last write that all disks of a VM had when its guest last started; 0 if it never has. */
+  public synchronized long foundAtStart(String vm) {
+    return found.getOrDefault(vm, 0L);
   }
 
   @Override

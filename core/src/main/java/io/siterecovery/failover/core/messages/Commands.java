@@ -1,13 +1,13 @@
 package io.siterecovery.failover.core.messages;
 
-import java.util.List;
-import java.time.Instant;
 import io.siterecovery.common.OutOfService;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.model.ApiGroups;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /** Composes every command line that a message asks a user to run. */

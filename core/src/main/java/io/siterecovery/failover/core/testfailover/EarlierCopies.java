@@ -69,7 +69,8 @@ public record EarlierCopies(
   }
 
   private String unavailable(Source source) {
-    List<String> here = source.snapshot().nodes().stream().filter(nodes::contains).sorted().toList();
+    List<String> here =
+        source.snapshot().nodes().stream().filter(nodes::contains).sorted().toList();
     String what =
         "the snapshot of disk %s from %s"
             .formatted(source.disk().claim(), point.of(source.vm()).orElseThrow().time());

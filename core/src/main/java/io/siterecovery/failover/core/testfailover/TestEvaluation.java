@@ -65,6 +65,7 @@ public final class TestEvaluation {
     took.ifPresent(t -> words.add("VMs were ready after " + compared(t, estimate)));
     paused(status.writePause()).ifPresent(words::add);
     Optional.ofNullable(status.oldData()).ifPresent(words::add);
+    Optional.ofNullable(status.earlierData()).ifPresent(words::add);
     IsolationCheck.warning(status).ifPresent(words::add);
     return reported.ended(
         TestFailoverPolicy.SUCCEEDED, TestFailoverPolicy.SUCCEEDED, String.join("; ", words), now);

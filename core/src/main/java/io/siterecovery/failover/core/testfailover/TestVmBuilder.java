@@ -100,14 +100,26 @@ public final class TestVmBuilder {
         .findFirst();
   }
 
-  /** What the copy of a VM starts without; empty if it has everything. */
+  /**
+   * What the copy of a VM starts without; empty if it has everything.
+   *
+   * @param unsaved the PVCs that an earlier snapshot does not have
+   */
   public static Optional<String> omissions(
-      Set<String> localDiscs, boolean keepsState, List<PersistentVolumeClaimFact> disks) {
+      Set<String> localDiscs,
+      Set<String> unsaved,
+      boolean keepsState,
+      List<PersistentVolumeClaimFact> disks) {
     List<String> notes = new ArrayList<>();
     if (!localDiscs.isEmpty()) {
       notes.add(
           "started without unreplicated CD-ROMs, memory dumps or new disks (%.500s)"
               .formatted(String.join(", ", localDiscs.stream().sorted().toList())));
+    }
+    if (!unsaved.isEmpty()) {
+      notes.add(
+          "started without disks that the snapshot does not have (%.200s)"
+              .formatted(String.join(", ", unsaved.stream().sorted().toList())));
     }
     if (keepsState && disks.stream().allMatch(pvc -> pvc.stateOf() == null)) {
       notes.add("started with empty TPM and EFI state, because this site has no PVC that holds it");

@@ -5,7 +5,9 @@ import io.siterecovery.common.PointInTime;
 import io.siterecovery.common.RestorePoint;
 import io.siterecovery.common.Restores;
 import io.siterecovery.failover.core.messages.Commands;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +37,8 @@ public record VmHistory(
    *
    * @param since when both sites had the PVC
    */
-  public record DiskHistory(String claim, String resource, int volume, Instant since, List<Saved> snapshots) {}
+  public record DiskHistory(
+      String claim, String resource, int volume, Instant since, List<Saved> snapshots) {}
 
   /**
    * The disks that {@code pgctl restore} is to restore.
@@ -53,7 +56,9 @@ public record VmHistory(
     public static Scope of(JsonNode vm, List<JsonNode> namespace, boolean isComplete) {
       Map<String, String> all = Restores.claims(vm);
       Map<String, String> own = new LinkedHashMap<>(all);
-      own.entrySet().removeIf(disk -> Restores.sharing(vm, disk.getKey(), disk.getValue(), namespace).isPresent());
+      own.entrySet()
+          .removeIf(
+              disk -> Restores.sharing(vm, disk.getKey(), disk.getValue(), namespace).isPresent());
       return own.isEmpty()
           ? new Scope(all, isComplete, true)
           : new Scope(own, isComplete && own.size() == all.size(), false);
@@ -106,7 +111,15 @@ public record VmHistory(
   Optional<Saved> snapshot(DiskHistory disk, RestorePoint<Saved> point) {
     return scope.claims().containsValue(disk.claim())
         ? Optional.ofNullable(point.snapshots().get(disk.claim()))
-        : point.closest(disk.snapshots());
+        : disk.snapshots().stream()
+            .min(Comparator.comparing(point::distance))
+            .filter(one -> isTakenWith(point, one));
+  }
+
+  private boolean isTakenWith(RestorePoint<Saved> point, Saved snapshot) {
+    Duration distance = point.distance(snapshot);
+    return distance.compareTo(RestorePoint.MAX_SPREAD) <= 0
+        && points.stream().allMatch(other -> other.distance(snapshot).compareTo(distance) >= 0);
   }
 
   String restoreCommand(String namespace, RestorePoint<Saved> point) {

@@ -68,9 +68,9 @@ class TestVmBuilderTest {
 
   @Test
   void a_tpm_without_its_state_is_reported() {
-    assertThat(TestVmBuilder.omissions(Set.of(), true, List.of()).orElseThrow())
+    assertThat(TestVmBuilder.omissions(Set.of(), Set.of(), true, List.of()).orElseThrow())
         .contains("empty TPM");
-    assertThat(TestVmBuilder.omissions(Set.of(), false, List.of())).isEmpty();
+    assertThat(TestVmBuilder.omissions(Set.of(), Set.of(), false, List.of())).isEmpty();
   }
 
   private static JsonNode read(String name) throws IOException {

@@ -57,7 +57,9 @@ final class PastTests {
       return Optional.empty();
     }
     boolean conclusive = status.report() == null || status.report().inconclusive() == null;
+    // Earlier snapshots say nothing about the replicas that a failover would start from.
     if (!conclusive
+        || test.spec().hasNonNull("at")
         || status.group() == null
         || status.result() == null
         || status.finishedAt() == null) {
