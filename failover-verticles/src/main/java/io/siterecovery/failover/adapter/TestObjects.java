@@ -9,7 +9,9 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.failover.core.testfailover.TestVmBuilder;
+import io.siterecovery.failover.core.testfailover.network.CopyInterfaces;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.KeptNetworks;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.model.definition.DefinitionCopy;
@@ -24,6 +26,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the objects of one test failover on its cluster. Each has the test's uid as a label.
@@ -49,15 +52,25 @@ public final class TestObjects {
   private final String test;
 
   private final CloneNames names;
+  private final @Nullable KeptNetworks networks;
 
   /**
    * @param test the label value of its objects
    */
   public TestObjects(KubernetesApi cluster, String namespace, String test) {
-    this(cluster, namespace, test, CloneNames.UNCHANGED);
+    this(cluster, namespace, test, CloneNames.UNCHANGED, null);
   }
 
-  public TestObjects(KubernetesApi cluster, String namespace, String test, CloneNames names) {
+  /**
+   * @param networks null unless the copies keep their interfaces
+   */
+  public TestObjects(
+      KubernetesApi cluster,
+      String namespace,
+      String test,
+      CloneNames names,
+      @Nullable KeptNetworks networks) {
+    this.networks = networks;
     this.names = names;
     this.cluster = cluster;
     this.namespace = namespace;
@@ -79,8 +92,13 @@ public final class TestObjects {
 
   /** Creates the namespace and its NetworkPolicy, before anything else is in it. */
   public void createNamespace() {
+    ObjectNode created = object(ResourceKind.NAMESPACE, "", namespace);
+    if (networks != null) {
+      // KubeMacPool would object that the halted standby VMs have the same MAC addresses.
+      created.withObject("/metadata/labels").put("mutatevirtualmachines.kubemacpool.io", "ignore");
+    }
     try {
-      create(ResourceKind.NAMESPACE, object(ResourceKind.NAMESPACE, "", namespace));
+      create(ResourceKind.NAMESPACE, created);
     } catch (KubernetesFailure failure) {
       // Tests of two deployments can both find the namespace free. A conflict is retried.
       if (failure.reason() == Reason.ALREADY_EXISTS
@@ -188,6 +206,9 @@ public final class TestObjects {
           "VM %s cannot be tested: its ephemeral disk is backed by PVC %s, which test failovers do not copy. Use a containerDisk or a replicated disk instead"
               .formatted(name, lacking.get()));
     }
+    if (networks != null) {
+      keepInterfaces(machine, vm, networks);
+    }
     for (Reference reference : References.of(vm)) {
       boolean everywhere =
           reference.kind().equals(ResourceKind.SERVICE_ACCOUNT)
@@ -209,6 +230,18 @@ public final class TestObjects {
       TestNetwork.join(machine, original, dns);
     }
     create(ResourceKind.VIRTUAL_MACHINE, machine);
+  }
+
+  private static void keepInterfaces(ObjectNode copy, JsonNode vm, KeptNetworks networks) {
+    Optional<String> added = CopyInterfaces.unplanned(vm, networks);
+    if (added.isPresent()) {
+      throw new KubernetesFailure(
+          Reason.INVALID,
+          0,
+          "VM %s was attached to network %s after the test had started. Run the test again"
+              .formatted(vm.at("/metadata/name").asText(), added.get()));
+    }
+    CopyInterfaces.keep(copy, vm, networks);
   }
 
   private void copy(Reference reference) {

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.plan.HookTraffic;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.core.plan.SiteObjectName;
+import io.siterecovery.failover.core.testfailover.network.ProbeRoute;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.ResourceKind;
@@ -166,8 +167,7 @@ final class HookJobs {
     HookJob job = new HookJob(run, start);
     Future<Optional<ObjectNode>> manifest =
         hook.probe() != null
-            ? address(run, start)
-                .map(found -> found.map(address -> job.probe(platform(start.site()), address)))
+            ? probe(run, start, job)
             : consenting(String.valueOf(run.spec().plan()), hook, start.site())
                 .map(
                     object ->
@@ -184,30 +184,48 @@ final class HookJobs {
                     .mapEmpty());
   }
 
-  /** The address of a probe's VM, or of its copy in a test; empty until it has one. */
-  private Future<Optional<String>> address(Run run, RunEffect.StartHook start) {
+  /** The Job of a probe; empty until its VM, or the VM's copy in a test, has an address. */
+  private Future<Optional<ObjectNode>> probe(Run run, RunEffect.StartHook start, HookJob job) {
     Optional<String> objection = unread().objection(start.hook(), start.site(), run.plan());
     if (objection.isPresent()) {
       return refuse(objection.get());
     }
     SiteObjectName vm = Hook.object(start.hook());
-    String name = run.isTest() ? run.copyNames(vm.namespace()).of(vm.name()) : vm.name();
     return cluster(start.site())
         .list(
             ResourceKind.VIRTUAL_MACHINE_INSTANCE,
             SiteObjectName.parse(start.job()).namespace(),
             null)
-        .map(
-            all ->
-                all.stream()
-                    .filter(instance -> instance.getMetadata().getName().equals(name))
-                    .map(
-                        instance ->
-                            KubernetesJson.tree(instance)
-                                .at("/status/interfaces/0/ipAddress")
-                                .asText())
-                    .filter(address -> !address.isEmpty())
-                    .findFirst());
+        .map(all -> all.stream().<JsonNode>map(KubernetesJson::tree).toList())
+        .compose(
+            instances ->
+                run.isTest()
+                    ? probeCopy(run, start, job, instances)
+                    : Future.succeededFuture(
+                        address(instances, vm.name())
+                            .map(address -> job.probe(platform(start.site()), address))));
+  }
+
+  private Future<Optional<ObjectNode>> probeCopy(
+      Run run, RunEffect.StartHook start, HookJob job, List<JsonNode> instances) {
+    SiteObjectName vm = Hook.object(start.hook());
+    String copy = run.copyNames(vm.namespace()).of(vm.name());
+    ProbeRoute route = new ProbeRoute(instances, copy, run.spec().probeAddresses());
+    if (route.fault().isPresent()) {
+      return refuse(route.fault().get());
+    }
+    return Future.succeededFuture(
+        Optional.ofNullable(route.hosts().get(copy))
+            .map(address -> job.probe(platform(start.site()), address))
+            .map(made -> made.set("spec", route.attach(made.withObject("/spec")))));
+  }
+
+  private static Optional<String> address(List<JsonNode> instances, String name) {
+    return instances.stream()
+        .filter(instance -> instance.at("/metadata/name").asText().equals(name))
+        .map(instance -> instance.at("/status/interfaces/0/ipAddress").asText())
+        .filter(address -> !address.isEmpty())
+        .findFirst();
   }
 
   private HookJob.Platform platform(ClusterId site) {

@@ -158,6 +158,8 @@ public final class ScheduledRuns implements Capability {
               .targetCluster(standbySite(plan.spec(), inventory))
               .reason("scheduled test")
               .testNamespace(schedule.testNamespace())
+              .keepNetworks(schedule.keepNetworks())
+              .probeAddresses(schedule.probeAddresses())
               .build());
     }
   }

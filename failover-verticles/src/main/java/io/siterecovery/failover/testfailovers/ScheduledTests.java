@@ -118,6 +118,8 @@ public final class ScheduledTests implements Capability {
               .protectionGroupRef(new GroupReference(ref.name(), observed.group().namespace()))
               .testNamespace(schedule.testNamespace())
               .verification(schedule.verification())
+              .keepNetworks(schedule.keepNetworks())
+              .probeAddresses(schedule.probeAddresses())
               .cleanupPolicy("Automatic")
               .startBefore(due.plus(ScheduledTestPolicy.window(schedule)))
               .build());

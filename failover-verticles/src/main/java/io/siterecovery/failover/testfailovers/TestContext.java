@@ -66,7 +66,7 @@ record TestContext(
   }
 
   TestObjects objects(KubernetesApi cluster) {
-    return new TestObjects(cluster, namespace(), owner(), names());
+    return new TestObjects(cluster, namespace(), owner(), names(), status().networks());
   }
 
   /** The name of the test's snapshots, with which the names of its copies begin. */

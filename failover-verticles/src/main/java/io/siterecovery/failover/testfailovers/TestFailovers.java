@@ -58,6 +58,7 @@ public final class TestFailovers implements Capability {
   private final TestSnapshots snapshots;
   private final TestDisks disks;
   private final IsolationJob isolation;
+  private final TestNetworks networks;
   private final TestMachines machines = new TestMachines();
   private final ReconcileQueue<TestId> queue;
 
@@ -69,10 +70,10 @@ public final class TestFailovers implements Capability {
     this.runtime = services.runtime();
     this.view = services.view();
     this.views = services.views();
-    this.isolation =
-        new IsolationJob(
-            Objects.requireNonNullElse(
-                ports.tenant().zone().testIsolation(), TestIsolation.DEFAULT));
+    TestIsolation settings =
+        Objects.requireNonNullElse(ports.tenant().zone().testIsolation(), TestIsolation.DEFAULT);
+    this.isolation = new IsolationJob(settings);
+    this.networks = new TestNetworks(settings);
     this.store = services.store(TypedKind.TEST_FAILOVER);
     this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
     this.progress =
@@ -92,6 +93,7 @@ public final class TestFailovers implements Capability {
             views,
             disks,
             new TestPreparation(disks, views, runtime.instanceId()),
+            new NetworkPreparation(services, settings),
             progress,
             queue::enqueue);
   }
@@ -209,8 +211,18 @@ public final class TestFailovers implements Capability {
           disks.create(test, objects(test));
           yield progress.enter(test, IsolationCheck.begin(test.status()));
         }
-        case TestStep.CheckIsolation() -> progress.enter(test, isolation.run(test, site(test)));
-        case TestStep.StartMachines() -> progress.enter(test, machines.start(test, site(test)));
+        case TestStep.CheckIsolation() ->
+            progress.enter(
+                test,
+                networks
+                    .establish(test, site(test))
+                    .orElseGet(() -> isolation.run(test, site(test))));
+        case TestStep.StartMachines() ->
+            progress.enter(
+                test,
+                networks
+                    .altered(test, site(test))
+                    .orElseGet(() -> machines.start(test, site(test))));
         case TestStep.Verify() -> progress.enter(test, machines.verify(test, site(test)));
         case TestStep.Remove() -> remove(test);
         case TestStep.RemoveFinalizer() -> {

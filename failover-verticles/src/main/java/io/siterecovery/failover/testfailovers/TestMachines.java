@@ -216,7 +216,12 @@ final class TestMachines {
       return next;
     }
     boolean works = machines.stream().noneMatch(MachineState.FAILED::matches);
-    TestFailoverStatus probed = works ? probes.run(test, next, cluster) : next;
+    Optional<TestFailoverStatus> addressed = TestNetworks.withWarnings(test, next, cluster);
+    if (addressed.isEmpty()) {
+      return next;
+    }
+    TestFailoverStatus probed =
+        works ? probes.run(test, addressed.get(), cluster) : addressed.get();
     return TestEvaluation.probes(probed).stream().anyMatch(ProbeState.RUNNING::matches)
         ? probed
         : result(test, probed);

@@ -38,6 +38,9 @@ final class TestPreparation {
     record Ready(TestFailoverStatus status) implements Result {}
 
     record Refused(String why) implements Result {}
+
+    /** The site cannot run this kind of test, which says nothing about the group. */
+    record Unavailable(String why) implements Result {}
   }
 
   private final TestDisks disks;

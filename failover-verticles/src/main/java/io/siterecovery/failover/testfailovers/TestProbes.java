@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.testfailover.ProbeJob;
 import io.siterecovery.failover.core.testfailover.ProbeState;
 import io.siterecovery.failover.core.testfailover.TestEvaluation;
 import io.siterecovery.failover.core.testfailover.TestVmBuilder;
+import io.siterecovery.failover.core.testfailover.network.ProbeRoute;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec.Probe;
 import io.siterecovery.model.TestFailoverStatus;
@@ -23,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Runs all probes of a test concurrently, each as a Job in the test namespace. */
+/**
+ * Runs the probes of a test, each as a Job in the test namespace. They run concurrently, unless
+ * they have to share the addresses in {@code probeAddresses}.
+ */
 final class TestProbes {
 
   /** Timeout for a test VM to get an IP address. */
@@ -43,6 +46,11 @@ final class TestProbes {
     for (Probe probe : test.probes()) {
       Optional<ProbeResult> known =
           before.stream().filter(r -> r.name().equals(probe.name())).findFirst();
+      if (test.spec().probeAddresses() != null
+          && results.stream().anyMatch(ProbeState.RUNNING::matches)) {
+        results.add(known.orElse(result(probe, ProbeState.RUNNING, null)));
+        continue;
+      }
       results.add(
           known.filter(r -> !ProbeState.RUNNING.matches(r)).isPresent()
               ? known.get()
@@ -104,6 +112,9 @@ final class TestProbes {
 
   /** An extra sentence if the test VM lacks one of this VM's networks; otherwise empty. */
   static String addressHint(TestContext test, KubernetesApi cluster, String name) {
+    if (test.status().networks() != null) {
+      return "";
+    }
     return await(cluster.get(ResourceKind.VIRTUAL_MACHINE, test.group().namespace(), name))
         .flatMap(vm -> TestVmBuilder.addressHint(KubernetesJson.tree(vm)))
         .map(hint -> ". " + hint)
@@ -119,7 +130,12 @@ final class TestProbes {
     if (probe.vm() != null && vm.isEmpty()) {
       return result(probe, ProbeState.FAILED, "the group has no VM " + probe.vm() + " to probe");
     }
-    Map<String, String> addresses = addresses(test, cluster);
+    ProbeRoute route =
+        new ProbeRoute(instances(test, cluster), probe.vm(), test.spec().probeAddresses());
+    if (route.fault().isPresent()) {
+      return result(probe, ProbeState.FAILED, route.fault().get());
+    }
+    Map<String, String> addresses = route.hosts();
     if (probe.vm() != null && !addresses.containsKey(probe.vm())) {
       boolean tooLong =
           vm.map(Machine::since)
@@ -130,7 +146,7 @@ final class TestProbes {
           tooLong ? ProbeState.FAILED : ProbeState.RUNNING,
           probe.vm() + " has no IP address");
     }
-    objects.createJob(name, ProbeJob.spec(probe, addresses, objects.readNamespace()));
+    objects.createJob(name, route.attach(ProbeJob.spec(probe, addresses, objects.readNamespace())));
     return result(probe, ProbeState.RUNNING, null);
   }
 
@@ -138,15 +154,10 @@ final class TestProbes {
     return new ProbeResult(probe.name(), state.value(), message);
   }
 
-  private static Map<String, String> addresses(TestContext test, KubernetesApi cluster) {
-    Map<String, String> addresses = new TreeMap<>();
-    for (GenericKubernetesResource guest :
-        await(cluster.list(ResourceKind.VIRTUAL_MACHINE_INSTANCE, test.namespace(), null))) {
-      JsonNode address = KubernetesJson.tree(guest).at("/status/interfaces/0/ipAddress");
-      if (!address.asText().isEmpty()) {
-        addresses.put(guest.getMetadata().getName(), address.asText());
-      }
-    }
-    return addresses;
+  private static List<JsonNode> instances(TestContext test, KubernetesApi cluster) {
+    return await(cluster.list(ResourceKind.VIRTUAL_MACHINE_INSTANCE, test.namespace(), null))
+        .stream()
+        .<JsonNode>map(KubernetesJson::tree)
+        .toList();
   }
 }

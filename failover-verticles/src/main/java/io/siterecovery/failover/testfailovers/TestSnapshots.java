@@ -36,6 +36,7 @@ final class TestSnapshots {
   private final ResourceStore<TestFailoverSpec, TestFailoverStatus> store;
   private final TestDisks disks;
   private final TestPreparation preparation;
+  private final NetworkPreparation networks;
   private final TestQueue queue;
   private final TestProgress progress;
   private final Consumer<TestId> enqueue;
@@ -55,11 +56,13 @@ final class TestSnapshots {
       GroupViews views,
       TestDisks disks,
       TestPreparation preparation,
+      NetworkPreparation networks,
       TestProgress progress,
       Consumer<TestId> enqueue) {
     this.store = store;
     this.disks = disks;
     this.preparation = preparation;
+    this.networks = networks;
     this.queue = new TestQueue(ports, store, views);
     this.progress = progress;
     this.enqueue = enqueue;
@@ -111,6 +114,7 @@ final class TestSnapshots {
 
   private Optional<Instant> planAndTake(TestContext test) {
     return switch (prepare(test)) {
+      case Result.Unavailable(String why) -> progress.abandon(test, why);
       case Result.Refused(String why) ->
           test.isEarlier() ? progress.abandon(test, why) : progress.refuse(test, why);
       case Result.Ready(TestFailoverStatus next) when test.isEarlier() ->
@@ -133,6 +137,9 @@ final class TestSnapshots {
   private Result prepare(TestContext test) {
     try {
       Result prepared = preparation.prepare(test);
+      if (prepared instanceof Result.Ready(TestFailoverStatus next)) {
+        prepared = networks.add(test, next);
+      }
       failingSince.remove(test.id());
       return prepared;
     } catch (KubernetesFailure failure) {

@@ -70,6 +70,12 @@ public final class TestCommand implements Callable<Integer> {
   private @Nullable PointInTime at;
 
   @Option(
+      names = "--keep-networks",
+      description =
+          "Let the test VMs keep their interfaces, MAC addresses and static IP addresses, on isolated networks without DHCP or a gateway. Requires Multus.")
+  private boolean keepNetworks;
+
+  @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       converter = Seconds.class,
@@ -85,9 +91,9 @@ public final class TestCommand implements Callable<Integer> {
     String test = UserRequests.generateName(name.name(), "test");
     site.api()
         .create(
-            // An outdated CRD would drop the time, and the test would pause production.
+            // An outdated CRD would drop these fields, and another kind of test would run.
             ApiServer.path(ResourceKind.TEST_FAILOVER, name.namespace())
-                + (at == null ? "" : "?fieldValidation=Strict"),
+                + (at == null && !keepNetworks ? "" : "?fieldValidation=Strict"),
             manifest(site, name, test));
     Terminal terminal = clusters.terminal();
     terminal.println("Test failover " + test + " of " + name + " on " + site.name());
@@ -184,6 +190,9 @@ public final class TestCommand implements Callable<Integer> {
     spec.put("cleanupPolicy", keep ? "Manual" : "Automatic");
     if (at != null) {
       spec.put("at", at.text());
+    }
+    if (keepNetworks) {
+      spec.put("keepNetworks", true);
     }
     return manifest;
   }

@@ -12,6 +12,7 @@ import io.siterecovery.model.GroupOutcome.Confirmation;
 import io.siterecovery.model.GroupOutcome.Vm;
 import io.siterecovery.model.GroupOutcome.VmResult;
 import io.siterecovery.model.GroupOutcomeBuilder;
+import io.siterecovery.model.KeptNetworks;
 import io.siterecovery.model.PlanOutcome;
 import io.siterecovery.model.PlanOutcomeBuilder;
 import io.siterecovery.model.RecoveryRunStatus;
@@ -96,14 +97,23 @@ final class GroupOutcomes {
   private void ended(Step step) {
     if (run.isTest()) {
       child(step, observed.tests().apply(String.valueOf(step.child())))
-          .ifPresent(test -> merge(step, tested(test)));
+          .ifPresent(test -> tested(step, test));
     } else if (step.attempt() > 0 || run.isDryRun()) {
       child(step, observed.failovers().apply(String.valueOf(step.child())))
           .ifPresent(failover -> failedOver(step, failover));
     }
   }
 
-  private static List<Vm> tested(CustomResourceFact test) {
+  private void tested(Step step, CustomResourceFact test) {
+    GroupOutcomeBuilder outcome = GroupOutcomeBuilder.builder(merge(step, copies(test)));
+    if (test.status().has("networks")) {
+      outcome.networks(
+          ResourceJson.read("networks", test.status().get("networks"), KeptNetworks.class));
+    }
+    outcomes.put(step.name(), outcome.build());
+  }
+
+  private static List<Vm> copies(CustomResourceFact test) {
     return test.status()
         .path("virtualMachines")
         .valueStream()
@@ -252,12 +262,14 @@ final class GroupOutcomes {
     List<GroupOutcome> fitted = new ArrayList<>();
     int left = MAX_BYTES;
     for (GroupOutcome one : all.toList()) {
-      int bytes = orEmpty(one.virtualMachines()).stream().mapToInt(GroupOutcomes::bytes).sum();
+      int bytes =
+          orEmpty(one.virtualMachines()).stream().mapToInt(GroupOutcomes::bytes).sum()
+              + Objects.toString(one.networks(), "").length();
       if (bytes <= left) {
         left -= bytes;
         fitted.add(one);
       } else {
-        fitted.add(GroupOutcomeBuilder.builder(one).virtualMachines(null).build());
+        fitted.add(GroupOutcomeBuilder.builder(one).virtualMachines(null).networks(null).build());
       }
     }
     return List.copyOf(fitted);

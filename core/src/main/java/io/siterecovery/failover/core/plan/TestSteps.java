@@ -163,6 +163,7 @@ final class TestSteps implements StageSteps {
         .testNamespace(run.testNamespace())
         .cleanupPolicy("Manual")
         .retentionTime("24h")
+        .keepNetworks(run.spec().keepNetworks())
         .shared(new Shared(run.meta().uid(), suffix.isEmpty() ? null : suffix, true))
         .build();
   }

@@ -1,10 +1,12 @@
 package io.siterecovery.failover.core.testfailover;
 
+import io.siterecovery.model.KeptNetworks;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Machine;
 import io.siterecovery.model.TestFailoverStatus.ProbeResult;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
 import io.siterecovery.model.TestFailoverStatusReportBuilder;
+import io.siterecovery.model.UserText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +55,8 @@ public final class TestEvaluation {
           TestFailoverPolicy.FAILED,
           TestFailoverPolicy.FAILED,
           failure(machines, probes, faults)
-              + IsolationCheck.warning(status).map(w -> "; " + w).orElse(""),
+              + IsolationCheck.warning(status).map(w -> "; " + w).orElse("")
+              + networkWarning(status).map(w -> "; " + w).orElse(""),
           now);
     }
     List<String> words = new ArrayList<>();
@@ -66,7 +69,9 @@ public final class TestEvaluation {
     paused(status.writePause()).ifPresent(words::add);
     Optional.ofNullable(status.oldData()).ifPresent(words::add);
     Optional.ofNullable(status.earlierData()).ifPresent(words::add);
+    keptNetworks(status).ifPresent(words::add);
     IsolationCheck.warning(status).ifPresent(words::add);
+    networkWarning(status).ifPresent(words::add);
     return reported.ended(
         TestFailoverPolicy.SUCCEEDED, TestFailoverPolicy.SUCCEEDED, String.join("; ", words), now);
   }
@@ -128,6 +133,24 @@ public final class TestEvaluation {
                         .formatted(seconds, usual.toSeconds())
                     : "%s (median failover: %d s)".formatted(seconds, usual.toSeconds()))
         .orElse(seconds);
+  }
+
+  private static Optional<String> keptNetworks(TestFailoverStatus status) {
+    return Optional.ofNullable(status.networks())
+        .map(KeptNetworks::networks)
+        .map(
+            kept ->
+                kept.isEmpty()
+                    ? "no VM has a Multus network to keep"
+                    : "kept networks: %.300s"
+                        .formatted(UserText.names(kept, KeptNetworks.Network::name)));
+  }
+
+  /** The message has room for only a part of them. All are in the status. */
+  private static Optional<String> networkWarning(TestFailoverStatus status) {
+    return Optional.ofNullable(status.networks())
+        .map(KeptNetworks::warnings)
+        .map(all -> "warning: " + UserText.line(String.join("; ", all), 400));
   }
 
   /** Empty if no snapshot suspended production's writes. */

@@ -23,7 +23,8 @@ import java.util.Set;
  * <p>The copy cannot reach a production network: its only interface is masqueraded behind the pod
  * network, which a NetworkPolicy closes. It has no MAC address or serial number of the original. It
  * keeps the firmware UUID: the state of a TPM is stored under it, and cloud-init takes a new one
- * for a first boot.
+ * for a first boot. In a test with {@code keepNetworks}, {@code CopyInterfaces} then replaces the
+ * interface.
  */
 public final class TestVmBuilder {
 
@@ -134,7 +135,7 @@ public final class TestVmBuilder {
   public static Optional<String> addressHint(JsonNode original) {
     return original.at("/spec/template/spec/networks").valueStream().anyMatch(n -> n.has("multus"))
         ? Optional.of(
-            "The VM uses a Multus network, but its copy has only the pod network, with a new MAC address and DHCP. A guest with a static IP address is unreachable there, although a failover would work. For such a guest, use guest agent checks instead of network probes")
+            "The VM uses a Multus network, but its copy has only the pod network, with a new MAC address and DHCP. A guest with a static IP address is unreachable there, although a failover would work. For such a guest, run the test with keepNetworks (pgctl: --keep-networks)")
         : Optional.empty();
   }
 
