@@ -215,6 +215,15 @@ public final class LinstorRest implements ProxiedService {
         JSON.missingNode());
   }
 
+  /** Deletes the snapshots without flags, as {@code pgctl status} advises an administrator to. */
+  public void deleteInterruptedSnapshots() {
+    for (ObjectNode snapshot : snapshots.of(List.of())) {
+      if (!snapshot.has("flags")) {
+        deleteSnapshot(snapshot.path("resource_name").asText(), snapshot.path("name").asText());
+      }
+    }
+  }
+
   boolean isInterrupted(String resource, String name) {
     return snapshots.get(resource, name).filter(one -> one.flags().isEmpty()).isPresent();
   }

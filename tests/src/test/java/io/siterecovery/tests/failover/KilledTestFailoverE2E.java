@@ -251,6 +251,9 @@ class KilledTestFailoverE2E {
 
   /** Waits until the copies are removed. Returns the phase in which the test ended. */
   private String isOver() {
+    await().atMost(TIMEOUT).until(() -> linstor.suspended().isEmpty());
+    // One could still be in progress, so the test failover would wait for it for three minutes.
+    linstor.deleteInterruptedSnapshots();
     in.dr.ok("wait", "--for=jsonpath={.status.removedAt}", "tfo/interrupted", "--timeout=180s");
     return in.dr.ok("get", "tfo", "interrupted", "-o", "jsonpath={.status.phase}");
   }

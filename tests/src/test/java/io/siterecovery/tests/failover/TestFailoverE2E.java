@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.siterecovery.sandbox.players.LinstorRest;
 import io.siterecovery.sandbox.players.LinstorRest.InjectedFault;
 import java.io.IOException;
 import java.util.List;
@@ -21,8 +22,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Test failovers, as the product documents print them. */
 @Tag("test-failover")
@@ -157,18 +156,30 @@ class TestFailoverE2E {
     assertThat(in.world.linstor().leftovers()).isEmpty();
   }
 
-  /** Faults that leave disks suspended. Production must take writes again. */
-  @ParameterizedTest
-  @EnumSource(
-      value = InjectedFault.class,
-      names = {"REFUSED_BY_A_NODE", "DIES_HALFWAY"})
-  void a_snapshot_that_fails_leaves_no_disk_without_writes(InjectedFault fault) {
-    in.world.linstor().fault(fault);
+  /** LINSTOR leaves disks suspended then. Production must take writes again. */
+  @Test
+  void a_snapshot_that_fails_leaves_no_disk_without_writes() {
+    in.world.linstor().fault(InjectedFault.REFUSED_BY_A_NODE);
     in.dr.apply(PRINTED);
     reaches("Failed");
     assertThat(in.world.linstor().suspended()).isEmpty();
     in.dr.ok("delete", "testfailover", "validate-web-tier", "--timeout=60s");
     assertThat(in.world.linstor().leftovers()).isEmpty();
+  }
+
+  @Test
+  void writes_resume_while_a_test_waits_for_an_interrupted_snapshot() {
+    LinstorRest linstor = in.world.linstor();
+    linstor.fault(InjectedFault.DIES_HALFWAY);
+    in.dr.apply(PRINTED);
+    await().atMost(TIMEOUT).until(() -> linstor.leftovers().toString().contains("@tf-"));
+    await().atMost(TIMEOUT).until(() -> linstor.suspended().isEmpty());
+    reaches("CreatingSnapshots");
+    // That ends the wait, which would otherwise take three minutes.
+    linstor.deleteInterruptedSnapshots();
+    reaches("Failed");
+    in.dr.ok("delete", "testfailover", "validate-web-tier", "--timeout=60s");
+    assertThat(linstor.leftovers()).isEmpty();
   }
 
   @Test
