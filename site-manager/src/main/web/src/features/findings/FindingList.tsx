@@ -6,7 +6,7 @@ import { type Finding, findingVerdict, subjectId } from '../../model/finding';
 import { useFindingAction } from './actions';
 
 /** The details of these say in plain words what comes next. */
-const SELF_EXPLAINING = ['HostLost', 'ReplicaNodeLost', 'OutOfService', 'SiteDown', 'Returning'];
+const SELF_EXPLAINING = ['HostLost', 'ReplicaNodeDrained', 'ReplicaNodeLost', 'OutOfService', 'SiteDown', 'Returning'];
 
 /** The details may use the terms of DRBD and the API, so they open on request. */
 function textOf({ message, details, action, about }: Finding): string {

@@ -42,6 +42,7 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
           "SiteDown",
           "Returning",
           "ReplicaNodeLost",
+          "ReplicaNodeDrained",
           "CredentialRejected",
           "ApiOnlyDown",
           "LinkDown",

@@ -35,6 +35,7 @@ enum FindingType {
   SECOND_PRIMARY("SecondPrimary", Finding.WARNING, Trait.BLOCKS),
   RETURNING("Returning", Finding.WARNING),
   REPLICA_NODE_LOST("ReplicaNodeLost", Finding.WARNING, Trait.BLOCKS),
+  REPLICA_NODE_DRAINED("ReplicaNodeDrained", Finding.WARNING, Trait.BLOCKS),
   OUT_OF_SERVICE("OutOfService", Finding.WARNING, Trait.BLOCKS),
   CREDENTIAL_REJECTED("CredentialRejected", Finding.WARNING),
   API_ONLY_DOWN("ApiOnlyDown", Finding.WARNING),

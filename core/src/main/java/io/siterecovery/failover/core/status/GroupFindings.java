@@ -44,6 +44,7 @@ public final class GroupFindings {
    * @param unreachable the sites whose objects are not known
    * @param rebuilding the progress of each disk that a replaced site lacks
    * @param outOfService nodes that are ready, and still have the taint
+   * @param drained nodes whose replicas are down because of a drain
    * @param unprotectedDisks a sentence about each disk that a failover would leave behind
    * @param secondPrimaries a sentence about each disk that is also open at the standby site
    * @param storageFails whether a fault of its storage keeps a VM from writing
@@ -60,6 +61,7 @@ public final class GroupFindings {
       List<String> unsafeClasses,
       List<DownNode> downNodes,
       List<Replication.Host> outOfService,
+      List<Replication.Host> drained,
       List<String> unprotectedDisks,
       List<DoubleWriter> doubleWriters,
       List<String> secondPrimaries,
@@ -196,6 +198,7 @@ public final class GroupFindings {
     Optional<String> other = Optional.of(standby).filter(_ -> context.unreachable().isEmpty());
     context.downNodes().forEach(node -> NodeFindings.of(group, node, other).ifPresent(found::add));
     context.outOfService().forEach(host -> found.add(NodeFindings.stillOutOfService(host)));
+    context.drained().forEach(host -> found.add(NodeFindings.drained(host)));
   }
 
   /** Whether a node's finding explains the state of the replicas. */

@@ -103,6 +103,17 @@ final class NodeFindings {
                     .formatted(host.cluster(), Commands.returnToService(host.node()))));
   }
 
+  static Finding drained(Replication.Host host) {
+    return FindingType.REPLICA_NODE_DRAINED
+        .raise(
+            Subject.node(host.node()),
+            host.node() + " is drained, so the VMs with a replica on it have only one copy")
+        .withDetails(
+            List.of(
+                "When its maintenance is done, run on %s: kubectl uncordon %s"
+                    .formatted(host.cluster(), host.node())));
+  }
+
   static boolean isAboutNode(Finding finding) {
     return finding.about() != null && finding.about().equals(Subject.node(finding.about().name()));
   }
@@ -124,7 +135,7 @@ final class NodeFindings {
   private static Finding merge(List<Finding> ofNode) {
     Finding worst = ofNode.getFirst();
     FindingType type = FindingType.of(worst);
-    if (type == FindingType.OUT_OF_SERVICE) {
+    if (type == FindingType.OUT_OF_SERVICE || type == FindingType.REPLICA_NODE_DRAINED) {
       return worst;
     }
     List<Finding> same =

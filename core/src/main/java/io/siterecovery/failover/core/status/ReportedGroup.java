@@ -78,7 +78,8 @@ public record ReportedGroup(
     return hasDiverged()
         || has(FindingType.STAND_ALONE)
         || has(FindingType.HOST_LOST)
-        || has(FindingType.REPLICA_NODE_LOST);
+        || has(FindingType.REPLICA_NODE_LOST)
+        || has(FindingType.REPLICA_NODE_DRAINED);
   }
 
   boolean has(FindingType type) {

@@ -4,6 +4,7 @@ import static io.siterecovery.failover.core.Fixtures.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.cluster.NodeFact;
+import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
@@ -159,6 +160,29 @@ class DownNodesTest extends GroupScene {
                             .isPresent()
                         ? Set.of("a1")
                         : Set.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
+  void a_cordoned_node_without_the_operator_s_replicas_is_drained(
+      boolean isCordoned, boolean isOperator, boolean isDrained) {
+    driver = isOperator ? PersistentVolumeFact.DRBD_OPERATOR : driver;
+    standing = standing.expecting(Optional.empty(), isOperator);
+    source.nodes = nodes(Map.of("a1", true));
+    target.nodes =
+        new Nodes(
+            Map.of("b1", new NodeFact(meta("b1", Map.of()), true, isCordoned, List.of())),
+            Set.of());
+    layout.cut();
+    adjust =
+        all ->
+            new Replication(
+                all.volumes(),
+                all.reports().stream().filter(report -> report.node().equals("a1")).toList(),
+                Set.of(),
+                all.hosts().filter(host -> host.node().equals("b1")).toList());
+    assertThat(problems().stream().anyMatch(one -> one.reason().equals("ReplicaNodeDrained")))
+        .isEqualTo(isDrained);
   }
 
   @Test

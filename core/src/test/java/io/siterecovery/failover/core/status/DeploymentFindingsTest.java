@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.Finding;
@@ -43,6 +45,7 @@ class DeploymentFindingsTest {
   private final List<DeploymentState.OpenFailover> failovers = new ArrayList<>();
   private final ObjectNode web = group("web");
   private final Map<String, List<DownNode>> downNodes = new HashMap<>();
+  private final List<Replication.Host> drained = new ArrayList<>();
   private final Map<String, Instant> expiry = new HashMap<>();
   private final List<UnusedDisk> unused = new ArrayList<>();
   private final List<ReplacedDisk> replaced = new ArrayList<>();
@@ -427,6 +430,21 @@ class DeploymentFindingsTest {
   }
 
   @Test
+  void a_drain_of_the_only_standby_node_is_not_blamed_on_the_link() {
+    verdicts.put("west", "LinkDown");
+    web.put("replicationHealth", "Degraded").put("syncState", "OutOfSync");
+    drained.add(
+        new Replication.Host(new ClusterId("west"), "b1", new Replication.Heartbeat.Missing()));
+    assertThat(findings())
+        .singleElement()
+        .satisfies(
+            one ->
+                assertThat(one.details())
+                    .containsExactly(
+                        "When its maintenance is done, run on west: kubectl uncordon b1"));
+  }
+
+  @Test
   void nothing_is_red_from_a_recovery_until_the_failback() {
     verdicts.put("east", "SiteDown");
     web.put("activeCluster", "west")
@@ -531,6 +549,7 @@ class DeploymentFindingsTest {
                 List.of(),
                 downNodes.getOrDefault(name, List.of()),
                 List.of(),
+                drained,
                 List.of(),
                 List.of(),
                 List.of(),

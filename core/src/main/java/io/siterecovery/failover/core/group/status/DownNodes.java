@@ -76,6 +76,30 @@ final class DownNodes {
         .toList();
   }
 
+  /**
+   * The cordoned nodes that run, but have taken the group's replicas down. The DRBD Operator does
+   * that when a drain evicts its holder pods. LINSTOR's replicas do not depend on pods.
+   */
+  List<Replication.Host> drained() {
+    return observed.replication().unreportedPeers().stream()
+        .filter(host -> host.isAliveAt(observed.now()))
+        .filter(
+            host ->
+                observed
+                    .site(host.cluster())
+                    .filter(site -> site.known() && !isOfLinstor(site))
+                    .map(site -> site.nodes().byName().get(host.node()))
+                    .filter(NodeFact::unschedulable)
+                    .isPresent())
+        .toList();
+  }
+
+  private static boolean isOfLinstor(Site site) {
+    return site.members().stream()
+        .flatMap(vm -> vm.disks().stream())
+        .noneMatch(Member.Disk::isOfDrbdOperator);
+  }
+
   private DownNode describe(Site site, String node, Map<String, Availability> availability) {
     LocalRestart restart = new LocalRestart(observed, site, at(site));
     boolean isActive = observed.activeSite().filter(site.cluster()::equals).isPresent();
@@ -100,9 +124,7 @@ final class DownNodes {
         site.cluster().name(),
         isConfirmed(site, node),
         hasReplica(node, observed.replication()),
-        site.members().stream()
-            .flatMap(vm -> vm.disks().stream())
-            .noneMatch(Member.Disk::isOfDrbdOperator),
+        isOfLinstor(site),
         vms.stream().map(Member::name).toList(),
         vms.isEmpty() ? Optional.empty() : restart.obstacle(vms),
         new RefusedLinks(observed.replication(), observed.now())

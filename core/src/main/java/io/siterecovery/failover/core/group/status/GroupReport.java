@@ -396,6 +396,7 @@ public final class GroupReport {
         new StorageSetup(observed).unsafeClasses(),
         downNodes.all(members),
         downNodes.stillOutOfService(),
+        downNodes.drained(),
         validations.activeSite().stream()
             .flatMap(
                 site ->
