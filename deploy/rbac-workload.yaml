@@ -152,9 +152,10 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get, list, watch, create, patch, delete]
+  # list: used only in the namespace of a failed test failover, to keep its cause.
   - apiGroups: [""]
     resources: [events]
-    verbs: [create]
+    verbs: [create, list]
   # Test failovers. The test VMs run in a namespace that is created for the test and deleted afterwards. The account can delete
   # only the namespaces listed here, so if you set a different testNamespace, add it.
   - apiGroups: [siterecovery.trilio.io]

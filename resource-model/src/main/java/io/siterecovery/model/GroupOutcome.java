@@ -105,7 +105,13 @@ public record GroupOutcome(
             case "Failed" -> VmResult.FAILED;
             default -> VmResult.NOT_TESTED;
           };
-      return new Vm(copy.name(), result, copy.message());
+      if (copy.warnings() == null) {
+        return new Vm(copy.name(), result, copy.message());
+      }
+      // A run deletes its TestFailovers, and has room for only the beginning of this.
+      String cause = "last warnings: " + String.join("; ", copy.warnings().reversed());
+      return new Vm(
+          copy.name(), result, copy.message() == null ? cause : copy.message() + "; " + cause);
     }
   }
 

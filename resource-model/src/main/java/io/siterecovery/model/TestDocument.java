@@ -49,6 +49,12 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
                 List.of("VM", "Result", "Time to start", "Notes"),
                 machines().stream().map(TestDocument::vm)),
             Section.table(
+                "Last warnings",
+                List.of("VM", "Warning"),
+                machines().stream()
+                    .flatMap(
+                        vm -> orEmpty(vm.warnings()).stream().map(one -> row(vm.name(), one)))),
+            Section.table(
                 "Application checks",
                 List.of("Check", "Result", "Notes"),
                 probes().stream().map(this::probe)),

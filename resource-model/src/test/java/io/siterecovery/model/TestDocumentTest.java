@@ -44,6 +44,23 @@ class TestDocumentTest {
         .doesNotContain("The test failed", "test VMs");
   }
 
+  @Test
+  void the_warnings_about_a_vm_are_in_its_own_report_and_in_that_of_its_run() throws Exception {
+    String vm =
+        "{'name':'web','state':'Failed','message':'did not start','warnings':['old','<new>']}";
+    assertThat(page("{'result':'Failed','virtualMachines':[" + vm + "]}"))
+        .containsSubsequence("Last warnings", "web", "old", "web", "&lt;new&gt;");
+    assertThat(page("{" + FAILED + "}")).doesNotContain("Last warnings");
+    assertThat(GroupOutcome.Vm.of(read(vm, TestFailoverStatus.Machine.class)).message())
+        .isEqualTo("did not start; last warnings: <new>; old");
+  }
+
+  @Test
+  void a_test_of_an_earlier_time_is_no_evidence_for_a_failover() throws Exception {
+    assertThat(page("{'result':'Succeeded','earlierData':'snapshots from last night'}"))
+        .containsSubsequence("does not show whether the group can fail over", "last night");
+  }
+
   private static String page(String status) throws JsonProcessingException {
     return ReportPage.render(
         ReportDocument.ofTest(

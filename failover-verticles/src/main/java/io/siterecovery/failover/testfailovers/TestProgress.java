@@ -10,9 +10,11 @@ import io.siterecovery.failover.adapter.RequesterLookup;
 import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
+import io.siterecovery.failover.core.testfailover.CopyWarnings;
 import io.siterecovery.failover.core.testfailover.TestEvaluation;
 import io.siterecovery.failover.core.testfailover.TestFailoverPolicy;
 import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.model.GroupOutcome;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
@@ -62,7 +64,7 @@ final class TestProgress {
   Optional<Instant> enter(TestContext test, TestFailoverStatus decided) {
     TestFailoverStatus before = test.status();
     TestFailoverStatus next =
-        decided.of(test.group().toString()).orderedBy(requester(test, decided));
+        withWarnings(test, decided).of(test.group().toString()).orderedBy(requester(test, decided));
     if (next.equals(before)) {
       return Optional.of(test.now().plus(RECHECK));
     }
@@ -75,6 +77,13 @@ final class TestProgress {
     }
     enqueue.accept(test.id());
     return Optional.empty();
+  }
+
+  /** They are stored with the result, so the cleanup cannot come first. */
+  private TestFailoverStatus withWarnings(TestContext test, TestFailoverStatus next) {
+    return test.status().result() == null && next.cluster() != null && CopyWarnings.areWanted(next)
+        ? new TestWarnings(test, ports.cluster(next.cluster())).addTo(next)
+        : next;
   }
 
   /** Null until an API server has verified the name. */
@@ -114,12 +123,13 @@ final class TestProgress {
             String.valueOf(next.message()),
             test.now(),
             next.cluster(),
-            report.inconclusive(),
+            // Subscribers count every other result as a test of the current replicas.
+            test.isEarlier() ? Boolean.TRUE : report.inconclusive(),
             pause == null ? null : pause.milliseconds(),
             report.recoverySeconds(),
             report.estimateSeconds(),
             TestMachines.machines(next).stream()
-                .map(vm -> new Part(vm.name(), vm.state(), vm.message()))
+                .map(vm -> new Part(vm.name(), vm.state(), GroupOutcome.Vm.of(vm).message()))
                 .toList(),
             TestEvaluation.probes(next).stream()
                 .map(probe -> new Part(probe.name(), probe.state(), probe.message()))

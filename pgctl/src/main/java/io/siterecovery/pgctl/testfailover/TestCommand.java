@@ -216,6 +216,7 @@ public final class TestCommand implements Callable<Integer> {
     boolean works = "Succeeded".equals(status.result());
     for (var vm : orEmpty(status.virtualMachines())) {
       line(terminal, vm.name(), vm.state(), vm.message());
+      orEmpty(vm.warnings()).forEach(warning -> terminal.println("    " + warning));
     }
     if (status.report() != null) {
       for (var probe : orEmpty(status.report().probes())) {

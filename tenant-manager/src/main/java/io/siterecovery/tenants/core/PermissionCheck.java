@@ -112,6 +112,7 @@ final class PermissionCheck {
         || isForSnapshots(right)
         || right.resource().equals("networkpolicies")
         || right.resource().equals("jobs")
+        || (right.resource().equals("events") && right.verb().equals("list"))
         || right.resource().equals("virtualmachineinstances/filesystemlist")
         || (right.resource().equals("namespaces") && !right.name().equals("kube-system"));
   }

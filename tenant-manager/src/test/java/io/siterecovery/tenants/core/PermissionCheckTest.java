@@ -18,4 +18,12 @@ class PermissionCheckTest {
     assertThat(finding.outcome()).isEqualTo(Outcome.WARNING);
     assertThat(finding.message()).contains("CSI driver", "apply rbac-workload.yaml");
   }
+
+  @Test
+  void the_role_of_an_earlier_release_that_cannot_list_events_is_only_a_warning() {
+    assertThat(
+            PermissionCheck.evaluate(List.of(new RequiredPermission("", "events", "list", "")))
+                .outcome())
+        .isEqualTo(Outcome.WARNING);
+  }
 }
