@@ -265,7 +265,7 @@ spec:
                     - Bridge
                     - OVNKubernetes
               historyLimit:
-                description: "Number of finished Failovers to keep. The limit applies separately to dry runs and rejected Failovers (counted together), and to TestFailovers. Objects that are managed by GitOps tools, or that would run again if reapplied, are never deleted. If unset, all are kept."
+                description: "Number of finished Failovers to keep. The limit applies separately to dry runs and rejected Failovers (counted together), to TestFailovers with spec.at, and to other TestFailovers. Objects that are managed by GitOps tools, or that would run again if reapplied, are never deleted. If unset, all are kept."
                 type: integer
                 format: int32
                 minimum: 1

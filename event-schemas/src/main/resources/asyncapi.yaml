@@ -2017,7 +2017,7 @@ components:
           description: "The cluster that ran the test VMs; absent if the test failed before any were created"
         inconclusive:
           type: "boolean"
-          description: "Whether the test ended without showing if the group can be recovered: it could not start, was interrupted by a failover, or was deleted"
+          description: "Whether the test ended without showing if the group can be recovered: it could not start, was interrupted by a failover, was deleted, or tested an earlier time"
         writePauseMillis:
           type: "integer"
           description: "How long production writes were paused for the snapshot, in milliseconds; 0 if too short to measure"

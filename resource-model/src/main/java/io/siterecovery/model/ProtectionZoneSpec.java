@@ -112,7 +112,7 @@ public record ProtectionZoneSpec(
             value =
                 "Number of finished Failovers to keep. The limit applies "
                     + "separately to dry runs and rejected Failovers (counted "
-                    + "together), and to TestFailovers. Objects that are managed by "
+                    + "together), to TestFailovers with spec.at, and to other TestFailovers. Objects that are managed by "
                     + "GitOps tools, or that would run again if reapplied, are never "
                     + "deleted. If unset, all are kept.",
             min = 1,

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param uid the TestFailover's uid
  * @param result {@code Succeeded} or {@code Failed}
  * @param cluster that ran the test VMs; absent if the test failed before any were created
- * @param inconclusive whether the test ended without showing if the group can be recovered
+ * @param inconclusive whether the test ended without showing if the group can be recovered; always
+ *     true for a test of an earlier time
  * @param writePauseMillis how long production writes were paused for the snapshot
  * @param recoverySeconds time from starting the first test VM until all were running
  * @param estimateSeconds typical duration of the group's previous failovers

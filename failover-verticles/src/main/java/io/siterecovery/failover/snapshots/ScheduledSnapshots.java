@@ -1,5 +1,6 @@
 package io.siterecovery.failover.snapshots;
 
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.Fallbacks;
 import io.siterecovery.failover.adapter.LinstorApi;
 import io.siterecovery.failover.adapter.LinstorRoute;
@@ -18,6 +19,7 @@ import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TypedKind;
+import io.siterecovery.model.TestFailoverStatus.Machine;
 import io.siterecovery.model.UserText;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.Urgency;
@@ -286,7 +288,21 @@ public final class ScheduledSnapshots implements Capability {
     return new SnapshotPolicy(
         observe(group),
         schedule,
-        services.tenant().granted().snapshotsPerVm().orElse(Integer.MAX_VALUE));
+        services.tenant().granted().snapshotsPerVm().orElse(Integer.MAX_VALUE),
+        testedCopies(group));
+  }
+
+  private List<Machine> testedCopies(GroupId group) {
+    return services.store(TypedKind.TEST_FAILOVER).cachedEverywhere().stream()
+        // An object in one namespace must not speak for a group in another.
+        .filter(
+            test ->
+                test.ref().cluster().equals(FactKey.QUORUM)
+                    || test.ref().namespace().equals(group.namespace()))
+        .flatMap(test -> test.readableStatus().stream())
+        .filter(status -> group.toString().equals(status.group()) && status.removedAt() == null)
+        .flatMap(status -> Stream.ofNullable(status.virtualMachines()).flatMap(List::stream))
+        .toList();
   }
 
   private GroupObservation observe(GroupId group) {

@@ -212,6 +212,19 @@ annotations: {argocd.argoproj.io/tracking-id: a} | false
     assertThat(names(TEST_FAILOVER)).containsExactlyInAnyOrder("with-copies", "new");
   }
 
+  @Test
+  void tests_of_earlier_times_do_not_displace_the_last_test_of_the_replicas() throws Exception {
+    String removed = "removedAt: '1970-01-01T00:00:0%dZ'";
+    store("west", TEST_FAILOVER, "shop", "replicas", CREATED, removed.formatted(1));
+    spec = "at: latest";
+    store("west", TEST_FAILOVER, "shop", "old", CREATED, removed.formatted(2));
+    store("west", TEST_FAILOVER, "shop", "new", CREATED, removed.formatted(3));
+
+    reconcile(1, Duration.ofHours(1));
+
+    assertThat(names(TEST_FAILOVER)).containsExactlyInAnyOrder("replicas", "new");
+  }
+
   private void reconcile(@Nullable Integer limit, Duration wait) {
     Tenant tenant = SampleTenant.withHistoryLimit(limit);
     new History(SampleServices.of(tenant, view, cluster, new Decisions.Core(), time))

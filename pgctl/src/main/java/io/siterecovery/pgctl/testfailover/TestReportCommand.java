@@ -40,7 +40,7 @@ public final class TestReportCommand implements Callable<Integer> {
   @Option(
       names = "--name",
       paramLabel = "TEST",
-      description = "Name of the TestFailover (default: the one that finished last).")
+      description = "Name of the TestFailover (default: the last test of the current replicas).")
   private @Nullable String name;
 
   @Mixin private final Connection clusters = new Connection();
@@ -63,7 +63,7 @@ public final class TestReportCommand implements Callable<Integer> {
         tests(tested).stream()
             .filter(test -> tested.toString().equals(status(test).group()))
             .filter(test -> status(test).finishedAt() != null)
-            .filter(test -> name == null || name.equals(nameOf(test)))
+            .filter(test -> name == null ? !test.path("spec").has("at") : name.equals(nameOf(test)))
             .toList();
     List<String> deployments =
         tests.stream()

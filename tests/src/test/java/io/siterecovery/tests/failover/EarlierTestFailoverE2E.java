@@ -1,12 +1,23 @@
 package io.siterecovery.tests.failover;
 
+import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
+import static io.siterecovery.tests.failover.FailoverWorld.TIMEOUT;
+import static io.siterecovery.tests.failover.FailoverWorld.group;
+import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.NetworkSetup.eventually;
 import static io.siterecovery.tests.failover.SnapshottedVm.NAMESPACE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.siterecovery.sandbox.players.LinstorCallListener.Stage;
 import io.siterecovery.sandbox.players.LinstorRest;
+import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.tests.failover.SnapshottedVm.Point;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +81,217 @@ class EarlierTestFailoverE2E {
     awaitRemoval(in.primary);
   }
 
+  @Test
+  void a_copy_has_the_disks_and_the_sizes_of_its_time_and_holds_its_snapshot() {
+    SnapshottedVm vm = SnapshottedVm.protect(in, "grown", TWO_SITES);
+    Point night = vm.firstSnapshot();
+    String size = capacity(in.primary, NAMESPACE);
+    addDisk(vm);
+    in.primary.ok(
+        "patch",
+        "pvc",
+        "grown-disk",
+        "-n",
+        NAMESPACE,
+        "-p",
+        "{\"spec\": {\"resources\": {\"requests\": {\"storage\": \"77Gi\"}}}}");
+    eventually(() -> capacity(in.primary, NAMESPACE), "77Gi");
+    vm.awaitReady(in.primary);
+
+    String said = test(vm, "--keep --at " + night.time());
+
+    assertThat(said.replaceAll("\\s+", " ")).contains("the snapshot does not have (grown-data)");
+    assertThat(in.dr.ok("get", "pvc", "-n", COPIES, "-o", "name").lines())
+        .containsExactly("persistentvolumeclaim/grown-disk");
+    assertThat(new Quantity(capacity(in.dr, COPIES)).getNumericalAmount())
+        .isEqualByComparingTo(new Quantity(size).getNumericalAmount());
+
+    String first = vm.snapshots(in.primary).getFirst();
+    vm.schedule("* * * * *", 1);
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> vm.snapshots(in.primary),
+            all ->
+                all.stream().noneMatch(one -> one.startsWith(first + "-"))
+                    && !all.getLast().equals(first));
+    assertThat(vm.snapshots(in.primary)).contains(first);
+    vm.schedule("0 0 29 2 *", 1);
+    vm.awaitUnlocked(in.primary);
+    assertThat(pgctl.confirm(find("snapshot: +pgctl (restore .* --disk root)", said)).code())
+        .isZero();
+    in.dr.ok("delete", "tfo", find("delete testfailover (\\S+)", said), "-n", NAMESPACE);
+  }
+
+  private void addDisk(SnapshottedVm vm) {
+    in.primary.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: grown-data, namespace: production}
+        spec: {accessModes: [ReadWriteMany], volumeMode: Block, storageClassName: %s, resources: {requests: {storage: 1Gi}}}
+        """
+            .formatted(
+                in.primary.field("pvc", "grown-disk", NAMESPACE, "{.spec.storageClassName}")));
+    in.primary.ok(
+        "patch",
+        "vm",
+        vm.name(),
+        "-n",
+        NAMESPACE,
+        "--type=json",
+        "-p",
+        """
+        [{"op": "add", "path": "/spec/template/spec/volumes/-",
+          "value": {"name": "data", "persistentVolumeClaim": {"claimName": "grown-data"}}}]
+        """);
+    in.primary.ok("delete", "vmi", vm.name(), "-n", NAMESPACE);
+    eventually(() -> in.dr.field("vm", vm.name(), NAMESPACE, "{.spec..claimName}"), "grown-data");
+  }
+
+  private static String capacity(Kubectl site, String namespace) {
+    return site.field("pvc", "grown-disk", namespace, "{.status.capacity.storage}");
+  }
+
+  @Test
+  void no_snapshot_of_another_namespace_can_be_tested() {
+    SnapshottedVm vm = SnapshottedVm.protect(in, "salaries", TWO_SITES);
+    String resource = in.primary.field("pvc", "salaries-disk", NAMESPACE, "{.spec.volumeName}");
+    in.world.drbd().linstor().createdFor(resource, "default", "previous-owner");
+    vm.snapshot(in.primary, "salaries-of-the-previous-owner");
+    assertThat(refusal(vm, "--at latest")).contains("was created for PVC default/previous-owner");
+
+    in.world.drbd().linstor().createdFor(resource, NAMESPACE, "salaries-disk");
+    assertThat(refusal(vm, "--at latest")).contains("has no snapshots");
+
+    vm.snapshot(in.primary, "salaries-own");
+    in.dr.apply(manifest("default", "salaries", "latest"));
+    eventually(
+        () -> in.dr.field("tfo", "earlier", "default", "{.status.result} {.status.message}"),
+        "Failed",
+        "create it in production");
+    assertThat(in.dr.field("tfo", "earlier", "default", "{.status}"))
+        .doesNotContain(resource, "snapshotTime");
+    assertThat(
+            in.dr
+                .run(
+                    "patch",
+                    "tfo",
+                    "earlier",
+                    "--type=json",
+                    "-p",
+                    "[{\"op\": \"remove\", \"path\": \"/spec/at\"}]")
+                .text())
+        .contains("at is immutable");
+    in.dr.ok("delete", "tfo", "earlier");
+
+    in.dr.apply(manifest(NAMESPACE, "salaries", "yesterday"));
+    eventually(
+        () -> in.dr.field("tfo", "earlier", NAMESPACE, "{.status.message}"), "with its zone");
+    in.dr.ok("delete", "tfo", "earlier", "-n", NAMESPACE);
+  }
+
+  /** One test, whose instance is killed after each call that changes something in LINSTOR. */
+  @Test
+  void a_control_plane_that_is_killed_at_each_step_leaves_the_snapshots_and_nothing_else() {
+    SnapshottedVm vm = SnapshottedVm.protect(in, "killed", TWO_SITES);
+    Point night = vm.firstSnapshot();
+    List<String> before = linstor.leftovers();
+    Set<String> steps = ConcurrentHashMap.newKeySet();
+    linstor.setListener(
+        (stage, call) -> {
+          if (stage == Stage.DONE && !call.startsWith("GET") && steps.add(call)) {
+            ProcessHandle.of(in.world.controlPlanePid()).ifPresent(ProcessHandle::destroyForcibly);
+          }
+        });
+    try {
+      in.dr.apply(manifest(NAMESPACE, "killed", night.time()));
+      awaitRemoval(in.dr);
+    } finally {
+      linstor.setListener((_, _) -> {});
+    }
+
+    assertThat(steps).hasSize(5).noneMatch(call -> call.contains("/snapshots"));
+    assertThat(in.dr.field("tfo", "earlier", NAMESPACE, "{.status.phase}")).isEqualTo("Succeeded");
+    assertThat(foundByCopy(vm)).isBetween(night.before(), night.after());
+    assertThat(linstor.leftovers()).isEqualTo(before);
+    assertThat(in.dr.ok("get", "ns,pv", "-o", "name")).doesNotContain(COPIES, "/tf-");
+    in.dr.ok("delete", "tfo", "earlier", "-n", NAMESPACE);
+  }
+
+  private static String manifest(String namespace, String group, String at) {
+    return """
+        apiVersion: siterecovery.trilio.io/v1alpha1
+        kind: TestFailover
+        metadata: {name: earlier, namespace: %s}
+        spec:
+          protectionGroupRef: {name: %s, namespace: production}
+          at: %s
+          cleanupPolicy: Automatic
+        """
+        .formatted(namespace, group, at);
+  }
+
+  @Test
+  void the_cause_of_a_failure_outlasts_the_cleanup() throws Exception {
+    List<String> vms = List.of("early", "late");
+    vms.forEach(vm -> in.world.addVm(NAMESPACE, vm, DiskLayout.parse(TWO_SITES)));
+    vms.forEach(vm -> new SnapshottedVm(in, vm).awaitRunning(in.primary));
+    in.primary.apply(group(CANONICAL, NAMESPACE, "pair", "early", "late"));
+    healthy(in.primary, NAMESPACE, "pair");
+    in.dr.apply(quota("late"));
+    Process test = pgctl.start("test pair -n " + NAMESPACE);
+    try {
+      // A copy that never starts fails only after five minutes, and one that stops at once.
+      eventually(
+          () ->
+              in.dr.ok(
+                  "get",
+                  "tfo",
+                  "-n",
+                  NAMESPACE,
+                  "-o",
+                  "jsonpath={..virtualMachines[?(@.name==\"early\")].state}"),
+          "Running");
+      in.dr.apply(quota("late|early"));
+      in.dr.ok("delete", "vmi", "early", "-n", COPIES);
+      eventually(() -> in.dr.field("vm", "early", COPIES, "{.status.conditions}"), "no room");
+      in.dr.apply(quota("early"));
+
+      String said = new String(test.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      System.out.println(said);
+      assertThat(said)
+          .containsPattern("✗ early: .*\n +VirtualMachine FailedCreate: .*no room")
+          .doesNotContain("✓ early", "may be missing");
+      awaitRemoval(in.dr);
+      assertThat(pgctl.type("test-report pair -n " + NAMESPACE).text()).contains("no room");
+    } finally {
+      test.destroy();
+      in.dr.feed(quota(""), "delete", "-f", "-");
+    }
+  }
+
+  /** Refuses some VMIs as an exhausted quota does. */
+  private static String quota(String names) {
+    return """
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicy
+        metadata: {name: quota}
+        spec:
+          matchConstraints:
+            resourceRules:
+            - {apiGroups: [kubevirt.io], apiVersions: ["*"], operations: [CREATE], resources: [virtualmachineinstances]}
+          validations:
+          - {expression: "!object.metadata.name.matches('^(%s)$')", reason: Forbidden, message: no room}
+        ---
+        apiVersion: admissionregistration.k8s.io/v1
+        kind: ValidatingAdmissionPolicyBinding
+        metadata: {name: quota}
+        spec: {policyName: quota, validationActions: [Deny]}
+        """
+        .formatted(names);
+  }
+
   /** Runs a test that must pass. */
   private String test(SnapshottedVm vm, String options) {
     Kubectl.Answer answer = pgctl.type(command(vm, options));
@@ -101,7 +323,7 @@ class EarlierTestFailoverE2E {
         "--all",
         "-n",
         NAMESPACE,
-        "--timeout=180s");
+        "--timeout=280s");
   }
 
   private static String find(String pattern, String text) {

@@ -116,6 +116,10 @@ class ProtectionE2E {
     in.dr.ok("delete", "tfo", "validate-ledger", "-n", NAMESPACE, "--timeout=60s");
     assertThat(in.dr.ok("get", "volumesnapshots,volumesnapshotcontents,pvc", "-A"))
         .doesNotContain("tf-", "dr-test");
+    Kubectl.Answer earlier = new PgctlPrompt(in.world).type("test ledger -n ledger --at latest");
+    assertThat(earlier.code()).isEqualTo(1);
+    assertThat(earlier.text().replaceAll("\\s+", " "))
+        .contains("DRBD Operator's disks have no earlier snapshots", "pgctl test ledger -n ledger");
   }
 
   @Test

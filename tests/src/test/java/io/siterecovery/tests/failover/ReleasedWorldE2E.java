@@ -61,6 +61,7 @@ class ReleasedWorldE2E {
       finishesTheRun(own);
       assertThat(earlierRun(own)).isEqualTo("Completed 2");
       keepsItsSnapshotSchedule(own);
+      testsAnEarlierTime(own);
       recoversTheSiteByItsPlans(own);
     }
   }
@@ -157,6 +158,19 @@ class ReleasedWorldE2E {
     assertThat(runs.end("site")).startsWith("Completed");
     ALL_VMS.forEach(vm -> runs(in.primary, vm));
     assertThat(in.world.drbd().doubleUses()).isEmpty();
+  }
+
+  /** A group of format 11 is tested with the fields of format 12, and keeps its last test. */
+  private static void testsAnEarlierTime(FailoverWorld in) {
+    String lastTest = in.primary.field("pg", "steady", NAMESPACE, "{.status.lastTest}");
+    Kubectl.Answer test = new PgctlPrompt(in.world).type("test production/steady --at latest");
+    assertThat(test.code()).as(test.text()).isZero();
+    String earlier = "jsonpath={.items[?(@.spec.at)].status.virtualMachines[0].restoreCommand}";
+    assertThat(in.dr.ok("get", "tfo", "-n", NAMESPACE, "-o", earlier))
+        .startsWith("pgctl restore database-primary -n production --at 2");
+    in.dr.ok("wait", "--for=delete", "ns/dr-test-isolated", "--timeout=120s");
+    assertThat(in.primary.field("pg", "steady", NAMESPACE, "{.status.lastTest}"))
+        .isEqualTo(lastTest);
   }
 
   /** A group of format 10 gets the fields of format 11. That is no conflict with its copy. */

@@ -47,7 +47,8 @@ public final class HistoryPolicy {
   private enum Category {
     CARRIED_OUT,
     DRY_RUN_OR_REFUSED,
-    TEST
+    TEST,
+    TEST_OF_AN_EARLIER_TIME
   }
 
   /** An observed object. */
@@ -213,7 +214,9 @@ public final class HistoryPolicy {
 
   private static Category category(Entry entry) {
     if (isTest(entry.object())) {
-      return Category.TEST;
+      return entry.object().fact().spec().has("at")
+          ? Category.TEST_OF_AN_EARLIER_TIME
+          : Category.TEST;
     }
     return RequestPolicy.hasRun(entry.copy().orElse(entry.object()).fact())
         ? Category.CARRIED_OUT

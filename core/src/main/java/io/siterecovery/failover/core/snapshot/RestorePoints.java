@@ -11,6 +11,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -40,8 +41,14 @@ public final class RestorePoints {
    * @param lacking the PVCs of which LINSTOR has no snapshot from that time
    * @param sites the reachable sites whose nodes have all the disks
    * @param usable those of them at which LINSTOR is connected to these nodes
+   * @param saved the seconds in which LINSTOR saved the disks
    */
-  record Point(Instant at, List<String> lacking, List<ClusterId> sites, List<ClusterId> usable) {}
+  record Point(
+      Instant at,
+      List<String> lacking,
+      List<ClusterId> sites,
+      List<ClusterId> usable,
+      List<Instant> saved) {}
 
   private record Attempt(Instant from, Instant to, boolean succeeded) {
 
@@ -181,7 +188,14 @@ public final class RestorePoints {
           nodes.add(found == null ? Set.of() : found.nodes());
         });
     return new Point(
-        attempt.to(), lacking, sitesWith(nodes, _ -> true), sitesWith(nodes, online::contains));
+        attempt.to(),
+        lacking,
+        sitesWith(nodes, _ -> true),
+        sitesWith(nodes, online::contains),
+        byPvc.values().stream()
+            .flatMap(matched -> Stream.ofNullable(matched.get(attempt)))
+            .map(found -> found.at().truncatedTo(ChronoUnit.SECONDS))
+            .toList());
   }
 
   private List<ClusterId> sitesWith(List<Set<String>> nodesOfDisks, Predicate<String> counts) {

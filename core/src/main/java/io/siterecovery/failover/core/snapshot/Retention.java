@@ -4,6 +4,7 @@ import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.State;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.snapshot.RestorePoints.Point;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,8 +19,10 @@ import java.util.Set;
  * nothing: a few changes of a VM would otherwise wipe out its history in an afternoon.
  *
  * @param limit the most snapshots that the platform allows, including stand-ins
+ * @param tested the times of snapshots that a test has copied. Its user may be about to restore
+ *     one, and its copy holds the same blocks anyway
  */
-record Retention(int keep, int limit, List<Point> points) {
+record Retention(int keep, int limit, List<Point> points, List<Instant> tested) {
 
   /**
    * @param snapshots newest first
@@ -52,11 +55,17 @@ record Retention(int keep, int limit, List<Point> points) {
       } else {
         goes = successful + standIns > 0 || ++failures > keep;
       }
-      if (goes) {
+      if (goes && !isTested(one)) {
         surplus.add(one);
       }
     }
     return surplus;
+  }
+
+  private boolean isTested(Snapshot snapshot) {
+    return points.stream()
+        .filter(point -> point.at().equals(snapshot.at()))
+        .anyMatch(point -> point.saved().stream().anyMatch(tested::contains));
   }
 
   private List<ClusterId> sites(Snapshot snapshot) {

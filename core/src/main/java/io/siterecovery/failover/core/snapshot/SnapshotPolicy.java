@@ -18,6 +18,7 @@ import io.siterecovery.failover.core.snapshot.SnapshotManifests.Request;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
+import io.siterecovery.model.TestFailoverStatus.Machine;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,8 +37,10 @@ import java.util.stream.Stream;
  * on its node, so we take none when room is short.
  *
  * @param limit the most snapshots of each VM that the platform allows
+ * @param tested the copies in those tests of the group that have not been cleaned up
  */
-public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int limit) {
+public record SnapshotPolicy(
+    GroupObservation observed, Schedule schedule, int limit, List<Machine> tested) {
 
   /**
    * Snapshots in progress that are in the way of a failover, or of halting a site that has lost the
@@ -64,9 +67,19 @@ public record SnapshotPolicy(GroupObservation observed, Schedule schedule, int l
         .flatMap(
             vm ->
                 points.of(vm.name(), List.of()).stream()
-                    .map(own -> new Retention(Math.min(schedule.keep(), limit), limit, own))
+                    .map(
+                        own ->
+                            new Retention(
+                                Math.min(schedule.keep(), limit), limit, own, testedTimes(vm)))
                     .flatMap(
                         rule -> rule.surplus(byVm.getOrDefault(vm.name(), List.of())).stream()))
+        .toList();
+  }
+
+  private List<Instant> testedTimes(Member vm) {
+    return tested.stream()
+        .filter(copy -> copy.name().equals(vm.name()))
+        .flatMap(copy -> Stream.ofNullable(copy.snapshotTime()))
         .toList();
   }
 

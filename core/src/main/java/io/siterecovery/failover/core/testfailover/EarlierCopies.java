@@ -153,7 +153,7 @@ public record EarlierCopies(
             String.join(" to ", Stream.of(times.getFirst(), times.getLast()).distinct().toList()),
             later.isEmpty()
                 ? ""
-                : ", and left out VM %s, which the group did not have then"
+                : ", and left out VM %s, whose disks were added later"
                     .formatted(UserText.line(UserText.names(later, vm -> vm), 500)));
   }
 }

@@ -44,10 +44,11 @@ public record VmHistory(
    * The disks that {@code pgctl restore} is to restore.
    *
    * @param claims by the names of their volumes
+   * @param boot the PVC that the guest boots from; empty if that is no PVC
    * @param isAll whether the command selects them without being told
    * @param isShared whether they can only be copied, because other VMs have them too
    */
-  public record Scope(Map<String, String> claims, boolean isAll, boolean isShared) {
+  public record Scope(Map<String, String> claims, String boot, boolean isAll, boolean isShared) {
 
     /**
      * @param namespace all VMs in the namespace of this one
@@ -59,9 +60,15 @@ public record VmHistory(
       own.entrySet()
           .removeIf(
               disk -> Restores.sharing(vm, disk.getKey(), disk.getValue(), namespace).isPresent());
+      String boot =
+          vm.at("/spec/template/spec/domain/devices/disks")
+              .valueStream()
+              .min(Comparator.comparing(disk -> disk.path("bootOrder").asInt(Integer.MAX_VALUE)))
+              .map(disk -> all.get(disk.path("name").asText()))
+              .orElse("");
       return own.isEmpty()
-          ? new Scope(all, isComplete, true)
-          : new Scope(own, isComplete && own.size() == all.size(), false);
+          ? new Scope(all, boot, isComplete, true)
+          : new Scope(own, boot, isComplete && own.size() == all.size(), false);
     }
   }
 
@@ -86,7 +93,7 @@ public record VmHistory(
     return points.stream().map(RestorePoint::time).filter(at::excludes).findFirst();
   }
 
-  /** Whether the group did not have this VM yet. */
+  /** Whether the group had none of this VM's disks yet. */
   boolean isNewerThan(PointInTime at) {
     return last(at).isEmpty()
         && disks.stream()
@@ -94,14 +101,15 @@ public record VmHistory(
             .allMatch(disk -> at.excludes(disk.since()));
   }
 
-  /** The PVCs that a point lacks, although there is no evidence that they were added later. */
+  /** The PVCs that a point lacks, except for data disks that were evidently added later. */
   List<String> lost(RestorePoint<Saved> point) {
     return disks.stream()
         .filter(disk -> scope.claims().containsValue(disk.claim()))
         .filter(disk -> !point.snapshots().containsKey(disk.claim()))
         .filter(
             disk ->
-                !disk.since().isAfter(point.time())
+                disk.claim().equals(scope.boot())
+                    || !disk.since().isAfter(point.time())
                     || disk.snapshots().stream().anyMatch(one -> one.at().isBefore(point.time())))
         .map(DiskHistory::claim)
         .toList();

@@ -24,6 +24,7 @@ import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupSpec.SnapshotSchedule;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.TestFailoverStatus.Machine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,6 +65,21 @@ class ScheduledSnapshotsTest extends SnapshotScene {
     Snapshot oldest = has(TARGET, 3, State.READY);
     assertThat(policy().surplus()).containsExactly(failed, oldest);
     assertThat(policy(1).surplus()).hasSize(3);
+  }
+
+  @Test
+  void an_expired_snapshot_stays_for_as_long_as_a_test_has_copies_of_it() {
+    has(SOURCE, 0, State.READY);
+    has(SOURCE, 1, State.READY);
+    Snapshot clean = has(SOURCE, 2, State.READY);
+    Snapshot oldest = has(TARGET, 3, State.READY);
+    tested.add(
+        new Machine("vm", "Verified", null, null, null, null, clean.requested(), null, null));
+    tested.add(
+        new Machine("other", "Verified", null, null, null, null, oldest.requested(), null, null));
+    assertThat(policy().surplus()).containsExactly(oldest);
+    tested.clear();
+    assertThat(policy().surplus()).containsExactly(clean, oldest);
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupSpec.SnapshotSchedule;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.TestFailoverStatus.Machine;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -45,6 +46,8 @@ abstract class SnapshotScene extends GroupScene {
   final Set<String> savedOn = new HashSet<>(Set.of("n1", "n2"));
   final Set<String> online = new HashSet<>(savedOn);
   final Map<Unfinished, Instant> unfinished = new HashMap<>();
+
+  final List<Machine> tested = new ArrayList<>();
 
   /** How far LINSTOR's clock is ahead. */
   Duration skew = Duration.ZERO;
@@ -152,6 +155,6 @@ abstract class SnapshotScene extends GroupScene {
 
   SnapshotPolicy policy(int limit) {
     return new SnapshotPolicy(
-        observe(), Schedule.in(observe()).map(Schedule::of).orElseThrow(), limit);
+        observe(), Schedule.in(observe()).map(Schedule::of).orElseThrow(), limit, tested);
   }
 }

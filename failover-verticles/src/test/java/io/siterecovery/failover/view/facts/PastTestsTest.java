@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
@@ -50,13 +51,25 @@ class PastTestsTest {
     assertThat(tests.of(new GroupId("bank", "web"))).isEmpty();
   }
 
+  @Test
+  void a_test_of_an_earlier_time_counts_neither_for_nor_against_its_group() throws IOException {
+    ObjectNode spec = JsonNodeFactory.instance.objectNode().put("at", "latest");
+    report("clean", spec, ENDED);
+    report("damaged", spec, ENDED.replace("Succeeded", "Failed"));
+    assertThat(tests.of(GROUP)).isEmpty();
+  }
+
   private void report(String name, String status) throws IOException {
+    report(name, JsonNodeFactory.instance.objectNode(), status);
+  }
+
+  private void report(String name, ObjectNode spec, String status) throws IOException {
     tests.update(
         key(name),
         new CustomResourceFact(
             new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
             List.of(),
-            JsonNodeFactory.instance.objectNode(),
+            spec,
             new ObjectMapper().readTree("{" + status.replace('\'', '"') + "}")));
   }
 
