@@ -34,9 +34,10 @@ final class RunDocument {
   }
 
   ReportDocument write() {
+    NetworkReport networks = NetworkReport.ofPlan(RunReport.orEmpty(report.outcomes()));
     return new ReportDocument(
         title(),
-        new RunFindings(report, losses).all(),
+        Stream.concat(new RunFindings(report, losses).all().stream(), networks.findings().stream()).toList(),
         List.of(
             details(),
             plans(),
@@ -44,6 +45,7 @@ final class RunDocument {
                 "Virtual machines",
                 List.of("VM", "Group", "Result", "Notes"),
                 groups().flatMap(this::vms)),
+            networks.table(),
             dataProtection(),
             decisions(),
             Section.list("Warnings", report.warnings()),

@@ -35,6 +35,8 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
     earlierData().ifPresent(findings::add);
     recoveryTime().ifPresent(findings::add);
     isolation().ifPresent(findings::add);
+    NetworkReport networks = NetworkReport.of(status.networks());
+    findings.addAll(networks.findings());
     if (status.cluster() != null) {
       findings.add(copies());
     }
@@ -54,6 +56,7 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
                 machines().stream()
                     .flatMap(
                         vm -> orEmpty(vm.warnings()).stream().map(one -> row(vm.name(), one)))),
+            networks.table(),
             Section.table(
                 "Application checks",
                 List.of("Check", "Result", "Notes"),
