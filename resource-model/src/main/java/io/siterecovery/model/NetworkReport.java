@@ -9,9 +9,9 @@ import io.siterecovery.model.ReportDocument.Finding;
 import io.siterecovery.model.ReportDocument.Section;
 import io.siterecovery.model.ReportDocument.Tone;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Words what the report of a test says about the networks that its copies kept.
  *
- * @param tests one for each group. Networks that were never verified were not used, and are left out
+ * @param tests one for each group. Networks that were never verified were not used, and are left
+ *     out
  */
 record NetworkReport(List<KeptNetworks> tests) {
 
@@ -71,8 +72,7 @@ record NetworkReport(List<KeptNetworks> tests) {
   }
 
   Section table() {
-    Map<List<String>, TreeSet<String>> members =
-        new LinkedHashMap<>();
+    Map<List<String>, TreeSet<String>> members = new LinkedHashMap<>();
     for (Network network : networks()) {
       members
           .computeIfAbsent(List.of(network.name(), network.testNetwork()), _ -> new TreeSet<>())

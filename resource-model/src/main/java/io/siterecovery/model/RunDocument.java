@@ -37,7 +37,8 @@ final class RunDocument {
     NetworkReport networks = NetworkReport.ofPlan(RunReport.orEmpty(report.outcomes()));
     return new ReportDocument(
         title(),
-        Stream.concat(new RunFindings(report, losses).all().stream(), networks.findings().stream()).toList(),
+        Stream.concat(new RunFindings(report, losses).all().stream(), networks.findings().stream())
+            .toList(),
         List.of(
             details(),
             plans(),

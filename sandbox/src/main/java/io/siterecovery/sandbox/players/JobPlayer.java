@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HostAlias;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.siterecovery.sandbox.players.ClusterApi.Response;
+import io.siterecovery.sandbox.players.Multus.Attachment;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Simulates the Job controller and the kubelet. In a namespace with {@link
  * WorkloadPlayers#RUNS_JOBS}, a Job's command really runs, as a {@link LocalContainer}. Elsewhere
  * no container runs: {@code false} fails, and so does a check that expects the API service to be
- * blocked when it is not. A probe fails unless its addresses are those of VMs in its namespace.
+ * blocked when it is not. A probe fails unless it reaches VMs of its namespace at its addresses.
  * Every other program succeeds.
  */
 final class JobPlayer implements WorkQueue.Work, AutoCloseable {
@@ -34,10 +36,12 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
 
   private final ClusterApi api;
   private final ClusterView view;
+  private final Multus multus;
 
   JobPlayer(ClusterApi api, ClusterView view) {
     this.api = api;
     this.view = view;
+    this.multus = new Multus(api);
   }
 
   @Override
@@ -51,9 +55,18 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
     Job job = found.get();
     PodSpec spec = job.getSpec().getTemplate().getSpec();
     Container container = spec.getContainers().getFirst();
+    String request = networksOf(job);
+    Optional<List<Attachment>> attached =
+        request.isEmpty() || !multus.isRunning()
+            ? Optional.of(List.of())
+            : multus.attach(name.namespace(), spec.getNodeName(), request);
+    if (attached.isEmpty()) {
+      // Its pod never starts, and is deleted at the Job's deadline.
+      return finish(name, true, KILLED);
+    }
     // Simulated guests have no ports, and their addresses must never be called.
     Map<String, ?> terminated =
-        !spec.getHostAliases().isEmpty() && !findsVms(spec, name.namespace())
+        !spec.getHostAliases().isEmpty() && !findsVms(spec, name.namespace(), attached.get())
             ? Map.of("exitCode", 1, "message", "no answer")
             : spec.getHostAliases().isEmpty() && runsJobs(name.namespace())
                 ? runLocally(key, job)
@@ -64,11 +77,23 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
     boolean fails = !Objects.equals(terminated.get("exitCode"), 0);
     String pods = "/api/v1/namespaces/%s/pods".formatted(name.namespace());
     String pod = name.name() + "-1";
-    Response created = ClusterApi.await(api.create(pods, pod(job, pod, container)));
+    Response created = ClusterApi.await(api.create(pods, pod(job, pod, container, attached.get())));
     if (!created.ok() && !created.conflict()) {
       return created.missing() || created.refused();
     }
     ClusterApi.await(api.merge(pods + "/" + pod + "/status", ended(fails, terminated)));
+    return finish(name, fails, terminated);
+  }
+
+  private static String networksOf(Job job) {
+    return Optional.ofNullable(job.getSpec().getTemplate().getMetadata())
+        .map(ObjectMeta::getAnnotations)
+        .map(annotations -> annotations.get(Multus.REQUEST))
+        .orElse("");
+  }
+
+  private boolean finish(VmKey name, boolean fails, Map<String, ?> terminated)
+      throws IOException, InterruptedException {
     Response response =
         ClusterApi.await(
             api.merge(
@@ -89,10 +114,20 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
         .has(WorkloadPlayers.RUNS_JOBS);
   }
 
-  private boolean findsVms(PodSpec pod, String namespace) throws IOException, InterruptedException {
-    return read("/apis/kubevirt.io/v1/namespaces/%s/virtualmachineinstances".formatted(namespace))
-        .findValuesAsText("ipAddress")
-        .containsAll(pod.getHostAliases().stream().map(HostAlias::getIp).toList());
+  private boolean findsVms(PodSpec pod, String namespace, List<Attachment> attached)
+      throws IOException, InterruptedException {
+    JsonNode guests =
+        read("/apis/kubevirt.io/v1/namespaces/%s/virtualmachineinstances".formatted(namespace));
+    for (HostAlias host : pod.getHostAliases()) {
+      boolean found = false;
+      for (JsonNode guest : guests.path("items")) {
+        found |= multus.reaches(attached, guest, host.getIp());
+      }
+      if (!found) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private JsonNode read(String path) throws IOException, InterruptedException {
@@ -157,7 +192,8 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
     return job.getStatus() != null && !job.getStatus().getConditions().isEmpty();
   }
 
-  private static Map<String, ?> pod(Job job, String name, Container container) {
+  private static Map<String, ?> pod(
+      Job job, String name, Container container, List<Attachment> attached) {
     return Map.of(
         "apiVersion",
         "v1",
@@ -167,6 +203,8 @@ final class JobPlayer implements WorkQueue.Work, AutoCloseable {
         Map.of(
             "name",
             name,
+            "annotations",
+            attached.isEmpty() ? Map.of() : Map.of(Multus.STATUS, Multus.status(attached)),
             "labels",
             Map.of("job-name", job.getMetadata().getName()),
             "ownerReferences",

@@ -1,15 +1,22 @@
 package io.siterecovery.sandbox.players;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.sandbox.players.ClusterApi.Response;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Writes VirtualMachineInstances as KubeVirt does. */
 final class VmInstances {
+
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ClusterApi api;
   private final ClusterView view;
@@ -85,20 +92,49 @@ final class VmInstances {
     return response.ok();
   }
 
-  /** The network interfaces of a running guest, with an address that follows from its name. */
+  /**
+   * The network interfaces of a running guest. Its address on the pod network follows from its
+   * name. On a Multus network, only a guest agent can report one.
+   */
   static List<Map<String, Object>> interfaces(GenericKubernetesResource vmi) {
     int hash = vmi.getMetadata().getName().hashCode() & 0xffff;
     String address = "10.244.%d.%d".formatted(hash >> 8, hash & 0xff);
-    return List.of(
-        Map.of(
-            "name",
-            "default",
-            "ipAddress",
-            address,
-            "ipAddresses",
-            List.of(address),
-            "mac",
-            "02:00:00:00:%02x:%02x".formatted(hash >> 8, hash & 0xff)));
+    String mac = "02:00:00:00:%02x:%02x".formatted(hash >> 8, hash & 0xff);
+    JsonNode spec = JSON.valueToTree(vmi.getAdditionalProperties().getOrDefault("spec", Map.of()));
+    if (spec.path("networks").valueStream().noneMatch(network -> network.has("multus"))) {
+      return List.of(nic("default", mac, Optional.of(address)));
+    }
+    List<Map<String, Object>> nics = new ArrayList<>();
+    for (JsonNode network : spec.path("networks")) {
+      String name = network.path("name").asText();
+      String own =
+          spec.at("/domain/devices/interfaces")
+              .valueStream()
+              .filter(nic -> nic.path("name").asText().equals(name) && nic.has("macAddress"))
+              .map(nic -> nic.path("macAddress").asText())
+              .findFirst()
+              .orElse("02:00:00:%02x%s".formatted(nics.size(), mac.substring(11)));
+      Optional<String> configured =
+          Optional.ofNullable(labels(vmi).get(WorkloadPlayers.ADDRESS + name))
+              .filter(value -> !value.equals("dhcp"));
+      nics.add(nic(name, own, network.has("multus") ? configured : Optional.of(address)));
+    }
+    return nics;
+  }
+
+  /** Whether the guest's agent starts with it, and reports its addresses. */
+  static boolean reportsAddresses(GenericKubernetesResource vmi) {
+    return labels(vmi).keySet().stream().anyMatch(key -> key.startsWith(WorkloadPlayers.ADDRESS));
+  }
+
+  private static Map<String, String> labels(GenericKubernetesResource vmi) {
+    return Objects.requireNonNullElse(vmi.getMetadata().getLabels(), Map.of());
+  }
+
+  private static Map<String, Object> nic(String name, String mac, Optional<String> address) {
+    Map<String, Object> nic = new HashMap<>(Map.of("name", name, "mac", mac));
+    address.ifPresent(ip -> nic.putAll(Map.of("ipAddress", ip, "ipAddresses", List.of(ip))));
+    return nic;
   }
 
   private static Map<String, ?> newInstance(VmKey key, GenericKubernetesResource vm) {

@@ -206,6 +206,13 @@ final class VmPlayer implements WorkQueue.Work {
       disks.add(new Disk(claim.get(), volume.get()));
     }
     Optional<Pod> pod = launcher.podOf(key, vmi);
+    Optional<String> network =
+        pod.isEmpty() ? new Multus(api).missingNetwork(vmi) : Optional.empty();
+    if (network.isPresent()) {
+      String text = "failed to locate network attachment definition " + network.get();
+      wait(key, vmi, "FailedCreate", text, "Starting");
+      return false;
+    }
     List<Disk> local = disks.stream().filter(this::staysWithItsReplicas).toList();
     Optional<String> node =
         pod.flatMap(PodLauncher::nodeOf)
@@ -310,7 +317,9 @@ final class VmPlayer implements WorkQueue.Work {
     var status = new HashMap<String, Object>();
     status.put("phase", "Running");
     status.put("nodeName", node);
-    status.put("conditions", List.of(READY));
+    status.put(
+        "conditions",
+        VmInstances.reportsAddresses(vmi) ? List.of(READY, AGENT_ANSWERS) : List.of(READY));
     status.put("interfaces", VmInstances.interfaces(vmi));
     boolean done = ClusterApi.await(instances.setStatus(key, vmi, status));
     if (done) {

@@ -37,6 +37,15 @@ public final class WorkloadPlayers implements AutoCloseable {
   /** VMI annotation that gives its guest a working guest agent. */
   public static final String AGENT = "sandbox.siterecovery.trilio.io/guest-agent";
 
+  /**
+   * With the name of an interface appended, a VMI label: the guest has this static address there,
+   * or none if the value is {@code dhcp}. It also has a guest agent, which reports that.
+   */
+  public static final String ADDRESS = "sandbox.siterecovery.trilio.io/address-";
+
+  /** On the Namespace kube-system: the cluster has Multus's CRD, but Multus does not run. */
+  public static final String WITHOUT_MULTUS = "sandbox.siterecovery.trilio.io/without-multus";
+
   /** VMI annotation: its guest ends a freeze before a snapshot is done, as Windows does. */
   public static final String THAWS_EARLY = "sandbox.siterecovery.trilio.io/thaws-early";
 

@@ -25,19 +25,18 @@ final class CopyIsolation {
   static CopyIsolation on(KubernetesApiServer cluster, long sinceNanos, Set<String> production) {
     CopyIsolation observed = new CopyIsolation();
     Map<String, Map<String, JsonNode>> policies = new HashMap<>();
+    Map<String, Map<String, JsonNode>> definitions = new HashMap<>();
     for (HistoryEntry entry : cluster.history()) {
       Map<String, JsonNode> here =
           policies.computeIfAbsent(entry.namespace(), _ -> new HashMap<>());
+      Map<String, JsonNode> networks =
+          definitions.computeIfAbsent(entry.namespace(), _ -> new HashMap<>());
       switch (entry.resource()) {
-        case "networkpolicies.networking.k8s.io" -> {
-          here.remove(entry.name());
-          if (!entry.verb().equals("delete")) {
-            here.put(entry.name(), entry.object());
-          }
-        }
+        case "networkpolicies.networking.k8s.io" -> follow(entry, here);
+        case "network-attachment-definitions.k8s.cni.cncf.io" -> follow(entry, networks);
         case "virtualmachines.kubevirt.io", "persistentvolumes" -> {
           if (entry.nanoTime() > sinceNanos && !entry.verb().equals("delete")) {
-            observed.look(entry, here.values(), production);
+            observed.look(entry, here.values(), networks, production);
           }
         }
         default -> {}
@@ -46,14 +45,25 @@ final class CopyIsolation {
     return observed;
   }
 
-  private void look(HistoryEntry entry, Collection<JsonNode> policies, Set<String> production) {
+  private static void follow(HistoryEntry entry, Map<String, JsonNode> objects) {
+    objects.remove(entry.name());
+    if (!entry.verb().equals("delete")) {
+      objects.put(entry.name(), entry.object());
+    }
+  }
+
+  private void look(
+      HistoryEntry entry,
+      Collection<JsonNode> policies,
+      Map<String, JsonNode> networks,
+      Set<String> production) {
     JsonNode object = entry.object();
     if (!CopyRules.isOfTest(object)) {
       return;
     }
     boolean isMachine = entry.resource().startsWith("virtualmachines");
     machines += isMachine && entry.verb().equals("create") ? 1 : 0;
-    (isMachine ? CopyRules.wayOut(object, policies) : CopyRules.disk(object, production))
+    (isMachine ? CopyRules.wayOut(object, policies, networks) : CopyRules.disk(object, production))
         .ifPresent(fault -> harm.add(entry.name() + " " + fault));
   }
 

@@ -89,7 +89,7 @@ public final class TestFailoverRules {
       CopyRules.disk(now.tree(), production)
           .ifPresent(disk -> found.accept("TestAvoidsProductionDisks", change.key() + " " + disk));
     } else if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
-      CopyRules.wayOut(now.tree(), policies(change.server(), now.key().namespace()))
+      CopyRules.wayOut(now.tree(), policies(change.server(), now.key().namespace()), Map.of())
           .ifPresent(way -> found.accept("TestNetworkIsIsolated", change.key() + " " + way));
     }
   }
