@@ -61,6 +61,20 @@ class TestDocumentTest {
         .containsSubsequence("does not show whether the group can fail over", "last night");
   }
 
+  @Test
+  void the_report_lists_the_networks_that_were_used_and_warns_of_their_guests() throws Exception {
+    String networks =
+        "{'result':'Succeeded','networks':{'type':'Bridge','node':'n1','verified':true,'warnings':['db needs DHCP'],'kept':[{'name':'shop/front','testNetwork':'net-a','virtualMachines':['web']},{'name':'shop/back','testNetwork':'net-b','virtualMachines':['db']}]}}";
+    assertThat(page(networks))
+        .containsSubsequence(
+            "db needs DHCP. db and web share no network",
+            "Networks that were kept",
+            "shop/front",
+            "net-a (bridge on node n1)",
+            "web");
+    assertThat(page(networks.replace("'verified':true,", ""))).doesNotContain("shop/front");
+  }
+
   private static String page(String status) throws JsonProcessingException {
     return ReportPage.render(
         ReportDocument.ofTest(
