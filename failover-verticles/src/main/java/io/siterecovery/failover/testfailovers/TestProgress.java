@@ -20,7 +20,9 @@ import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Report;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
+import io.siterecovery.model.TestFailoverStatusBuilder;
 import io.siterecovery.model.TestFailoverStatusReportBuilder;
+import io.siterecovery.model.UserText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -36,6 +38,8 @@ final class TestProgress {
 
   private static final Logger LOG = LoggerFactory.getLogger(TestProgress.class);
   private static final Duration RECHECK = Duration.ofSeconds(1);
+
+  private static final int MAX_MESSAGE = 4096;
 
   private static final Report NOTHING = TestFailoverStatusReportBuilder.builder().build();
 
@@ -64,7 +68,9 @@ final class TestProgress {
   Optional<Instant> enter(TestContext test, TestFailoverStatus decided) {
     TestFailoverStatus before = test.status();
     TestFailoverStatus next =
-        withWarnings(test, decided).of(test.group().toString()).orderedBy(requester(test, decided));
+        fitted(withWarnings(test, decided))
+            .of(test.group().toString())
+            .orderedBy(requester(test, decided));
     if (next.equals(before)) {
       return Optional.of(test.now().plus(RECHECK));
     }
@@ -77,6 +83,16 @@ final class TestProgress {
     }
     enqueue.accept(test.id());
     return Optional.empty();
+  }
+
+  /** A result is made of many notes, and the API server would refuse all of it for ever. */
+  private static TestFailoverStatus fitted(TestFailoverStatus status) {
+    String message = status.message();
+    return message == null || message.length() <= MAX_MESSAGE
+        ? status
+        : TestFailoverStatusBuilder.builder(status)
+            .message(UserText.line(message, MAX_MESSAGE))
+            .build();
   }
 
   /** They are stored with the result, so the cleanup cannot come first. */

@@ -111,16 +111,16 @@ public final class TestCommand implements Callable<Integer> {
       terminal.println("  Check progress:  " + kubectl + " get" + resource);
       return Outcome.TIMED_OUT.code();
     }
-    int code = ended(terminal, end.get());
+    TestFailoverStatus status = end.get();
+    int code = ended(terminal, status);
+    if (status.cluster() == null) {
+      return code; // It was refused, so there is nothing to report or to look at.
+    }
     terminal.println(
         "  Save the report:  "
             + clusters.scoped("pgctl test-report " + name + (at == null ? "" : " --name " + test))
             + " > report.html");
-    TestFailoverStatus status = end.get();
-    if (keep
-        && status.cluster() != null
-        && status.removedAt() == null
-        && !"CleaningUp".equals(status.phase())) {
+    if (keep && status.removedAt() == null && !"CleaningUp".equals(status.phase())) {
       terminal.println(
           "  List the test VMs:  " + kubectl + " get vm -n " + TestFailoverSpec.DEFAULT_NAMESPACE);
       nextSteps(terminal, kubectl, status);
@@ -234,9 +234,11 @@ public final class TestCommand implements Callable<Integer> {
   }
 
   /** Returns whether the test has finished. */
-  private static boolean show(ProgressPrinter printer, TestFailoverStatus status) {
+  private boolean show(ProgressPrinter printer, TestFailoverStatus status) {
     boolean finished = status.result() != null;
-    printer.phase(finished ? null : status.phase(), status.message());
+    // A test of an earlier time takes no snapshots. It only waits for its turn in that phase.
+    boolean isQueued = at != null && status.cluster() == null;
+    printer.phase(finished || isQueued ? null : status.phase(), status.message());
     return finished;
   }
 

@@ -253,10 +253,10 @@ class EarlierTestFailoverE2E {
                   "-o",
                   "jsonpath={..virtualMachines[?(@.name==\"early\")].state}"),
           "Running");
-      in.dr.apply(quota("late|early"));
+      refuse("late|early");
       in.dr.ok("delete", "vmi", "early", "-n", COPIES);
       eventually(() -> in.dr.field("vm", "early", COPIES, "{.status.conditions}"), "no room");
-      in.dr.apply(quota("early"));
+      refuse("early");
 
       String said = new String(test.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       System.out.println(said);
@@ -269,6 +269,16 @@ class EarlierTestFailoverE2E {
       test.destroy();
       in.dr.feed(quota(""), "delete", "-f", "-");
     }
+  }
+
+  private void refuse(String names) {
+    String patch =
+        """
+        [{"op": "replace", "path": "/spec/validations/0/expression",
+          "value": "!object.metadata.name.matches('^(%s)$')"}]
+        """;
+    in.dr.ok(
+        "patch", "validatingadmissionpolicy", "quota", "--type=json", "-p", patch.formatted(names));
   }
 
   /** Refuses some VMIs as an exhausted quota does. */
@@ -304,6 +314,7 @@ class EarlierTestFailoverE2E {
     Kubectl.Answer answer = pgctl.type(command(vm, options));
     System.out.println(answer.text());
     assertThat(answer.code()).as(answer.text()).isEqualTo(1);
+    assertThat(answer.text()).containsOnlyOnce("✗").doesNotContain("▶", "Save the report");
     return answer.text().replaceAll("\\s+", " ");
   }
 

@@ -55,6 +55,7 @@ public final class TestEvaluation {
           TestFailoverPolicy.FAILED,
           TestFailoverPolicy.FAILED,
           failure(machines, probes, faults)
+              + Optional.ofNullable(status.earlierData()).map(w -> "; " + w).orElse("")
               + IsolationCheck.warning(status).map(w -> "; " + w).orElse("")
               + networkWarning(status).map(w -> "; " + w).orElse(""),
           now);

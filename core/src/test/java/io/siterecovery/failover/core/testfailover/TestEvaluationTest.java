@@ -7,6 +7,7 @@ import io.siterecovery.model.TestFailoverStatus.Machine;
 import io.siterecovery.model.TestFailoverStatus.ProbeResult;
 import io.siterecovery.model.TestFailoverStatus.Report;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
+import io.siterecovery.model.TestFailoverStatusBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -54,6 +55,18 @@ class TestEvaluationTest {
         .isEqualTo("1 of 2 probes failed: probe login: port 80: no answer");
     assertThat(evaluate(List.of(ran("db", 0, 30)), List.of(passed())).message())
         .startsWith("1 of 1 VMs passed on cluster2; 1 of 1 probes passed; ");
+  }
+
+  @Test
+  void either_result_of_a_test_of_an_earlier_time_says_so() {
+    for (String state : List.of("Verified", "Failed")) {
+      TestFailoverStatus status =
+          TestFailoverStatusBuilder.builder()
+              .virtualMachines(List.of(new Machine("web", state, NOW, 1L, null, "ran")))
+              .earlierData("from last night")
+              .build();
+      assertThat(TestEvaluation.of(status, estimate, NOW).message()).endsWith("; from last night");
+    }
   }
 
   @Test
