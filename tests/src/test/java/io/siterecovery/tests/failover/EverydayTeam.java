@@ -10,12 +10,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.tests.failover.EverydayStep.Operation;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -335,11 +338,13 @@ final class EverydayTeam {
     }
     List<EverydayVm> protectedVms = vms().stream().filter(EverydayVm::isProtected).toList();
     world.soon(() -> protectedVms.forEach(world.claims::assertTrue));
-    world.soon(
-        () -> {
-          protectedVms.forEach(this::followAdvice);
-          protectedVms.forEach(world.claims::assertHealthy);
-        });
+    Set<EverydayVm> repaired = new HashSet<>();
+    Optional<EverydayVm> advised = awaitHealth(protectedVms, repaired);
+    while (advised.isPresent()) {
+      repaired.add(advised.get());
+      protectAgain(advised.get(), () -> {});
+      advised = awaitHealth(protectedVms, repaired);
+    }
     for (EverydayVm vm : vms()) {
       assertThat(truth.sitesThatRun(vm)).as("where %s runs", vm).containsExactly(vm.site);
       assertThat(truth.losses(vm)).as("the lost writes of %s", vm).hasSize(vm.intendedLosses);
@@ -359,17 +364,36 @@ final class EverydayTeam {
                     one -> vm.resources.computeIfAbsent(disk, _ -> new HashSet<>()).add(one)));
   }
 
-  private void followAdvice(EverydayVm vm) {
-    for (String complaint : world.claims.complaints(vm)) {
-      if (complaint.matches("(?is).*\\bVM %s\\b.*protect a VM again.*".formatted(vm.name))) {
-        protectAgain(vm, () -> {});
-        return;
-      }
-      Matcher overwrite = OVERWRITE.matcher(complaint);
-      if (overwrite.find()) {
-        world.paste(vm.standby(), overwrite.group(1) + " --overwrite");
-        return;
-      }
+  /**
+   * Returns early with a VM that the status says to protect again, because that takes minutes,
+   * which must not count as waiting.
+   *
+   * @param repaired the VMs for which that advice has already been followed
+   */
+  private Optional<EverydayVm> awaitHealth(List<EverydayVm> all, Set<EverydayVm> repaired) {
+    List<EverydayVm> advised = new ArrayList<>();
+    world.soon(
+        () -> {
+          all.stream()
+              .filter(vm -> !repaired.contains(vm) && mustBeProtectedAgain(vm))
+              .forEach(advised::add);
+          if (advised.isEmpty()) {
+            all.forEach(this::overwriteIfAdvised);
+            all.forEach(world.claims::assertHealthy);
+          }
+        });
+    return advised.stream().findFirst();
+  }
+
+  private boolean mustBeProtectedAgain(EverydayVm vm) {
+    String advice = "(?is).*\\bVM %s\\b.*protect a VM again.*".formatted(vm.name);
+    return world.claims.complaints(vm).stream().anyMatch(complaint -> complaint.matches(advice));
+  }
+
+  private void overwriteIfAdvised(EverydayVm vm) {
+    Matcher advice = OVERWRITE.matcher(String.join("\n", world.claims.complaints(vm)));
+    if (advice.find()) {
+      world.paste(vm.standby(), advice.group(1) + " --overwrite");
     }
   }
 
