@@ -71,7 +71,9 @@ final class Definitions {
   }
 
   static ObjectNode frontendClass() {
-    return storageClass(DrbdOperator.STORAGE_CLASS).put("provisioner", DrbdOperator.DRIVER);
+    return storageClass(DrbdOperator.STORAGE_CLASS)
+        .put("provisioner", DrbdOperator.DRIVER)
+        .put("allowVolumeExpansion", false);
   }
 
   static ObjectNode claim(Machine machine) {
