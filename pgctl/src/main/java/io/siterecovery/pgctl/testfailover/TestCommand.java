@@ -10,6 +10,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
+import io.siterecovery.model.TestFailoverStatus.Machine;
 import io.siterecovery.pgctl.cli.Seconds;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -212,12 +213,20 @@ public final class TestCommand implements Callable<Integer> {
     }
   }
 
-  private int ended(Terminal terminal, TestFailoverStatus status) {
-    boolean works = "Succeeded".equals(status.result());
-    for (var vm : orEmpty(status.virtualMachines())) {
+  /** If no VM was started, the test's own message says all there is to say. */
+  static void machines(Terminal terminal, List<Machine> all) {
+    if (all.stream().allMatch(vm -> vm.state().equals("Waiting"))) {
+      return;
+    }
+    for (Machine vm : all) {
       line(terminal, vm.name(), vm.state(), vm.message());
       orEmpty(vm.warnings()).forEach(warning -> terminal.println("    " + warning));
     }
+  }
+
+  private int ended(Terminal terminal, TestFailoverStatus status) {
+    boolean works = "Succeeded".equals(status.result());
+    machines(terminal, orEmpty(status.virtualMachines()));
     if (status.report() != null) {
       for (var probe : orEmpty(status.report().probes())) {
         line(terminal, "probe " + probe.name(), probe.state(), probe.message());

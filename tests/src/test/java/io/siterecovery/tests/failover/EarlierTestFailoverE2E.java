@@ -15,6 +15,9 @@ import io.siterecovery.sandbox.players.LinstorRest;
 import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.tests.failover.SnapshottedVm.Point;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +52,8 @@ class EarlierTestFailoverE2E {
     SnapshottedVm vm = SnapshottedVm.protect(in, "ledger", TWO_SITES);
     assertThat(refusal(vm, "--at latest")).contains("no snapshots", "set spec.snapshots");
     Point clean = vm.firstSnapshot();
+    // Users name a point by its second, so two of them must not share one.
+    await().until(() -> Instant.now().isAfter(Instant.parse(clean.time()).plusSeconds(1)));
     long damage = vm.writes();
     vm.snapshot(in.primary, "ledger-damaged");
     List<String> saved = linstor.leftovers();
@@ -106,20 +111,16 @@ class EarlierTestFailoverE2E {
     assertThat(new Quantity(capacity(in.dr, COPIES)).getNumericalAmount())
         .isEqualByComparingTo(new Quantity(size).getNumericalAmount());
 
-    String first = vm.snapshots(in.primary).getFirst();
-    vm.schedule("* * * * *", 1);
-    await()
-        .atMost(TIMEOUT)
-        .until(
-            () -> vm.snapshots(in.primary),
-            all ->
-                all.stream().noneMatch(one -> one.startsWith(first + "-"))
-                    && !all.getLast().equals(first));
-    assertThat(vm.snapshots(in.primary)).contains(first);
-    vm.schedule("0 0 29 2 *", 1);
+    // The new disk has caused a stand-in, whose deletion shows that retention has run.
+    List<String> old =
+        await().atMost(TIMEOUT).until(() -> vm.snapshots(in.primary), all -> all.size() > 1);
+    ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
+    vm.schedule(now.getMinute() + " " + now.getHour() + " * * *", 1);
+    await().atMost(TIMEOUT).until(() -> !vm.snapshots(in.primary).contains(old.getLast()));
     vm.awaitUnlocked(in.primary);
     assertThat(pgctl.confirm(find("snapshot: +pgctl (restore .* --disk root)", said)).code())
         .isZero();
+    assertThat(vm.snapshots(in.primary)).contains(old.getFirst());
     in.dr.ok("delete", "tfo", find("delete testfailover (\\S+)", said), "-n", NAMESPACE);
   }
 
@@ -259,7 +260,6 @@ class EarlierTestFailoverE2E {
       refuse("early");
 
       String said = new String(test.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      System.out.println(said);
       assertThat(said)
           .containsPattern("✗ early: .*\n +VirtualMachine FailedCreate: .*no room")
           .doesNotContain("✓ early", "may be missing");
@@ -305,14 +305,12 @@ class EarlierTestFailoverE2E {
   /** Runs a test that must pass. */
   private String test(SnapshottedVm vm, String options) {
     Kubectl.Answer answer = pgctl.type(command(vm, options));
-    System.out.println(answer.text());
     assertThat(answer.code()).as(answer.text()).isZero();
     return answer.text();
   }
 
   private String refusal(SnapshottedVm vm, String options) {
     Kubectl.Answer answer = pgctl.type(command(vm, options));
-    System.out.println(answer.text());
     assertThat(answer.code()).as(answer.text()).isEqualTo(1);
     assertThat(answer.text()).containsOnlyOnce("✗").doesNotContain("▶", "Save the report");
     return answer.text().replaceAll("\\s+", " ");
