@@ -16,14 +16,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks that the tables in docs/concepts/safety.md list all code that deletes, and nothing else.
+ * Checks that the tables in docs/reference/deletions.md list all code that deletes, and nothing
+ * else.
  */
 @AnalyzeClasses(packages = "io.siterecovery", importOptions = WithoutTests.class)
 class DeletionsTest {
 
   private static final Path ROOT = Path.of("..");
-  private static final Path PAGE = ROOT.resolve("docs/concepts/safety.md");
-  private static final String SECTION = "\n## Deleting and overwriting\n";
+  private static final Path PAGE = ROOT.resolve("docs/reference/deletions.md");
   private static final String REASON = "[A-Z_]+";
 
   /** Every package but those of the test tools, so that a new module is searched at once. */
@@ -99,13 +99,10 @@ class DeletionsTest {
     return all.stream().filter(type -> type.getName().matches(pattern)).flatMap(DeleteCalls::in);
   }
 
-  /** The names in the last column of the section's tables. */
+  /** The names in the last column of the tables. */
   private static Stream<String> documented() throws IOException {
-    String page = Files.readString(PAGE);
-    assertThat(page).contains(SECTION);
-    return page.substring(page.indexOf(SECTION) + SECTION.length())
+    return Files.readString(PAGE)
         .lines()
-        .takeWhile(line -> !line.startsWith("## "))
         .flatMap(line -> matches("^\\|.*\\|([^|]+)\\|$", line))
         .flatMap(cell -> matches("`(.+?)`", cell))
         .distinct();

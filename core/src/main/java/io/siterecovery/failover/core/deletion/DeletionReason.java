@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.deletion;
 
 /**
  * All reasons for which the control plane deletes an object. An object missing at the standby site
- * is never one of them. docs/concepts/safety.md checks each against the deletion rule.
+ * is never one of them. docs/reference/deletions.md describes each.
  */
 public enum DeletionReason {
   MEMBER_REMOVED("it was a copy for a VM that is no longer in its group"),

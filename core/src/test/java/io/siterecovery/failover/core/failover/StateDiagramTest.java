@@ -21,8 +21,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 
 /**
- * Checks that the diagram in {@code docs/concepts/safety.md} has exactly the transitions of the
- * code. With {@code -Ddiagram.write=true}, it writes the diagram.
+ * Checks that the diagram in {@code docs/reference/failover-steps.md} has exactly the transitions
+ * of the code. With {@code -Ddiagram.write=true}, it writes the diagram.
  *
  * <p>A transition that no input triggers would be missing from both sides of that comparison. So
  * the inputs are checked too: all vary, they produce every reason, and no transition is so rare
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 @Tag("critical")
 class StateDiagramTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "concepts", "safety.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "failover-steps.md");
   private static final Path REASONS = Path.of("..", "docs", "status.md");
   private static final String BEGIN = "<!-- states, drawn from the code -->\n";
   private static final String END = "<!-- end of states -->\n";
