@@ -209,6 +209,7 @@ public final class AddCommand implements Callable<Integer> {
         "The group was updated, but the VMs are not protected yet: "
             + obstacle(last, vms)
                 .or(() -> last.current().group().whyUnprotected(vms))
+                .or(() -> last.current().group().whyNotSynced())
                 .orElse("not synced after " + timeout + " s"));
     terminal.println(
         "  Next: "

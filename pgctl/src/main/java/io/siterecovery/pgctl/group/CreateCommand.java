@@ -71,7 +71,7 @@ public final class CreateCommand implements Callable<Integer> {
     new FormerGroup(clusters, new GroupName(namespace, name)).awaitRelease(vms);
     api.create(ApiServer.path(ResourceKind.PROTECTION_GROUP, namespace), manifest);
     Optional<JsonNode> checked;
-    AtomicReference<Optional<String>> lastWait = new AtomicReference<>(Optional.empty());
+    AtomicReference<Optional<Group>> lastObserved = new AtomicReference<>(Optional.empty());
     try (ProgressPrinter printer =
         new ProgressPrinter(terminal, "validating the VMs and their disks")) {
       checked =
@@ -80,7 +80,7 @@ public final class CreateCommand implements Callable<Integer> {
                   resource -> {
                     Group observed = new Group(api.name(), resource);
                     Optional<String> wait = observed.whyUnprotected(vms);
-                    lastWait.set(wait);
+                    lastObserved.set(Optional.of(observed));
                     printer.update(wait.orElseGet(() -> message(observed, Group.SYNCED)));
                     return observed.is(Group.INVALID)
                         || (observed.is(Group.SYNCED) && wait.isEmpty());
@@ -89,15 +89,16 @@ public final class CreateCommand implements Callable<Integer> {
                   Duration.ofSeconds(timeout));
     }
     if (checked.isEmpty()) {
-      lastWait
-          .get()
+      Optional<Group> last = lastObserved.get();
+      last.flatMap(group -> group.whyUnprotected(vms))
           .ifPresentOrElse(
               why -> terminal.warning("The group was created, and is still waiting: " + why),
               () ->
                   terminal.failure(
                       "The group was created, but was not validated and synced within "
                           + timeout
-                          + " s"));
+                          + " s"
+                          + last.flatMap(Group::whyNotSynced).map(": "::concat).orElse("")));
       terminal.println(
           "  Check its status:  pgctl validate protectiongroup " + name + " -n " + namespace);
       return ExitCodes.FAILED;

@@ -311,4 +311,12 @@ public record Group(
         .map(UnprotectedVm::message)
         .findFirst();
   }
+
+  /** What the sync reports that it cannot do, or has not done yet. */
+  public Optional<String> whyNotSynced() {
+    return condition(SYNCED)
+        .filter(_ -> !is(SYNCED))
+        .map(Condition::message)
+        .filter(message -> !message.isEmpty());
+  }
 }

@@ -253,6 +253,19 @@ class GroupCommandsTest {
   }
 
   @Test
+  void a_sync_that_does_not_finish_is_reported_with_its_cause() throws Exception {
+    original
+        .withArray("/status/conditions")
+        .addObject()
+        .put("type", Group.SYNCED)
+        .put("status", "False")
+        .put("message", "VirtualMachine cache differs");
+
+    assertThat(add("cache", "--timeout", "0")).isEqualTo(1);
+    assertThat(clusters.printed()).contains("not protected yet: VirtualMachine cache differs");
+  }
+
+  @Test
   void a_vm_is_protected_only_when_both_sites_report_it() throws Exception {
     for (ObjectNode site : List.of(original, copy)) {
       condition(site, Group.SYNCED, "True", "Copied");

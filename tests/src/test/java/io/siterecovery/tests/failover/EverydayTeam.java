@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.tests.failover.EverydayStep.Operation;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -20,8 +19,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The users of one namespace, who follow the manual. Every namespace has the same names. */
@@ -33,13 +30,11 @@ final class EverydayTeam {
   /** The status has the commands for a limited number of unused disks, over all namespaces. */
   private static final int MAX_UNUSED = 3;
 
-  private static final Pattern OVERWRITE =
-      Pattern.compile("To overwrite it, run at that site: (kubectl annotate vm [^=]+=true)");
-
   private final EverydayWorld world;
   private final EverydayTruth truth;
   private final EverydayDisks disks;
   private final EverydaySnapshots snapshots;
+  private final EverydayAdvice advice;
   private final String namespace;
   private final Map<String, EverydayVm> vms = new TreeMap<>();
   private final EverydayLeftovers leftovers;
@@ -50,6 +45,7 @@ final class EverydayTeam {
     this.truth = world.truth;
     this.disks = new EverydayDisks(world);
     this.snapshots = new EverydaySnapshots(world);
+    this.advice = new EverydayAdvice(world);
     this.namespace = namespace;
     this.leftovers = new EverydayLeftovers(world, namespace, vms.values());
   }
@@ -192,11 +188,23 @@ final class EverydayTeam {
   }
 
   private void join(EverydayVm vm, String group) {
-    pgctl(
+    String words =
         members(group).isEmpty()
             ? "create protectiongroup %s --vm %s".formatted(group, vm.name)
-            : "add vm %s --group %s --yes".formatted(vm.name, group));
+            : "add vm %s --group %s --yes".formatted(vm.name, group);
+    Kubectl.Answer answer = world.attempt(words + " -n " + namespace);
+    if (answer.code() != 0) {
+      // A VM that its owner has created at both sites is overwritten only with their consent.
+      JsonNode other = truth.get(vm.standby(), VMS, namespace, vm.name);
+      assertThat(isUsersOwn(other) && advice.overwrite(vm, answer.text()))
+          .as("pgctl %s has failed only for that reason:%n%s", words, answer.text())
+          .isTrue();
+    }
     vm.group = group;
+  }
+
+  private static boolean isUsersOwn(JsonNode vm) {
+    return !vm.isMissingNode() && !vm.at("/metadata/annotations").has(ApiGroups.COPY_OF);
   }
 
   private void leave(EverydayVm vm) {
@@ -294,7 +302,7 @@ final class EverydayTeam {
     }
     JsonNode other = truth.get(vm.standby(), VMS, namespace, vm.name);
     List<String> otherClaims = List.of();
-    if (!other.isMissingNode() && !other.at("/metadata/annotations").has(ApiGroups.COPY_OF)) {
+    if (isUsersOwn(other)) {
       // The user has created this one, so Site Recovery leaves it.
       otherClaims = List.copyOf(truth.claims(vm.standby(), vm).values());
       disks.delete(vm.standby(), vm);
@@ -339,11 +347,11 @@ final class EverydayTeam {
     List<EverydayVm> protectedVms = vms().stream().filter(EverydayVm::isProtected).toList();
     world.soon(() -> protectedVms.forEach(world.claims::assertTrue));
     Set<EverydayVm> repaired = new HashSet<>();
-    Optional<EverydayVm> advised = awaitHealth(protectedVms, repaired);
+    Optional<EverydayVm> advised = advice.awaitHealth(protectedVms, repaired);
     while (advised.isPresent()) {
       repaired.add(advised.get());
       protectAgain(advised.get(), () -> {});
-      advised = awaitHealth(protectedVms, repaired);
+      advised = advice.awaitHealth(protectedVms, repaired);
     }
     for (EverydayVm vm : vms()) {
       assertThat(truth.sitesThatRun(vm)).as("where %s runs", vm).containsExactly(vm.site);
@@ -362,39 +370,6 @@ final class EverydayTeam {
                 .resource(vm.site, namespace, claim)
                 .ifPresent(
                     one -> vm.resources.computeIfAbsent(disk, _ -> new HashSet<>()).add(one)));
-  }
-
-  /**
-   * Returns early with a VM that the status says to protect again, because that takes minutes,
-   * which must not count as waiting.
-   *
-   * @param repaired the VMs for which that advice has already been followed
-   */
-  private Optional<EverydayVm> awaitHealth(List<EverydayVm> all, Set<EverydayVm> repaired) {
-    List<EverydayVm> advised = new ArrayList<>();
-    world.soon(
-        () -> {
-          all.stream()
-              .filter(vm -> !repaired.contains(vm) && mustBeProtectedAgain(vm))
-              .forEach(advised::add);
-          if (advised.isEmpty()) {
-            all.forEach(this::overwriteIfAdvised);
-            all.forEach(world.claims::assertHealthy);
-          }
-        });
-    return advised.stream().findFirst();
-  }
-
-  private boolean mustBeProtectedAgain(EverydayVm vm) {
-    String advice = "(?is).*\\bVM %s\\b.*protect a VM again.*".formatted(vm.name);
-    return world.claims.complaints(vm).stream().anyMatch(complaint -> complaint.matches(advice));
-  }
-
-  private void overwriteIfAdvised(EverydayVm vm) {
-    Matcher advice = OVERWRITE.matcher(String.join("\n", world.claims.complaints(vm)));
-    if (advice.find()) {
-      world.paste(vm.standby(), advice.group(1) + " --overwrite");
-    }
   }
 
   void settleAndList() {
