@@ -227,9 +227,10 @@ const steps = {
     await allGroupsReady(page, 'cluster1', 2);
     await rowAction(page, 'crm', 'Test failover');
     await page.getByLabel('Keep the test VMs').check();
+    await page.getByLabel('Keep networks and addresses').check();
     await inspect(page, 'test-dialog');
     await submit(page, 'Start test');
-    await row(page, 'default/crm', 'Passed').waitFor();
+    await row(page, 'default/crm', 'Passed', 'no VM has a Multus network to keep').waitFor();
     await see(page, 'In namespace dr-test-isolated on cluster2');
     await inspect(page, 'tests');
     await page.getByRole('link', { name: /^View the test/ }).click();

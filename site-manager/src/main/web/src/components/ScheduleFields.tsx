@@ -1,5 +1,6 @@
 import type { Spec } from '../api/types';
 import { CheckField, NumberField, TextField } from './fields';
+import { KeepNetworksFields } from './KeepNetworksFields';
 
 type TestSchedule = Spec<'ProtectionGroup'>['testSchedule'];
 type SnapshotSchedule = Spec<'ProtectionGroup'>['snapshots'];
@@ -35,7 +36,7 @@ function TimeFields<T extends { cron: string; timeZone?: string }>({
   );
 }
 
-export function ScheduleFields({ value, onChange }: Props<TestSchedule>) {
+export function ScheduleFields({ value, onChange, hasProbes }: Props<TestSchedule> & { hasProbes?: boolean }) {
   return (
     <>
       <CheckField
@@ -52,6 +53,13 @@ export function ScheduleFields({ value, onChange }: Props<TestSchedule>) {
             onChange={onChange}
           />
         </div>
+      )}
+      {value && (
+        <KeepNetworksFields
+          value={value}
+          onChange={(networks) => onChange({ ...value, ...networks })}
+          hasProbes={hasProbes ?? !!value.verification?.probes}
+        />
       )}
     </>
   );

@@ -27,10 +27,13 @@ const PHASES: Record<string, string> = {
   CleaningUp: 'Cleaning up',
 };
 
-function verdictOf({ result, phase, report }: Status<'TestFailover'>): Verdict {
-  if (result === 'Succeeded') return { tone: 'success', label: 'Passed' };
+export function verdictOf({ result, phase, report, earlierData }: Status<'TestFailover'>): Verdict {
+  const data = earlierData ? ' (earlier snapshot)' : '';
+  if (result === 'Succeeded') return { tone: 'success', label: `Passed${data}` };
   if (result === 'Failed')
-    return report?.inconclusive ? { tone: 'warning', label: 'Inconclusive' } : { tone: 'danger', label: 'Failed' };
+    return report?.inconclusive
+      ? { tone: 'warning', label: 'Inconclusive' }
+      : { tone: 'danger', label: `Failed${data}` };
   return { tone: 'progress', label: PHASES[phase ?? ''] ?? 'Pending' };
 }
 

@@ -7,6 +7,7 @@ import { useSession } from '../../api/queries';
 import { ActionDialog } from '../../components/ActionDialog';
 import { useDialog } from '../../components/dialogs';
 import { CheckField } from '../../components/fields';
+import { type KeepNetworks, KeepNetworksFields } from '../../components/KeepNetworksFields';
 import { useDeployment } from '../../feed/context';
 import { count, someOf } from '../../lib/format';
 import { command } from '../../lib/shell';
@@ -19,6 +20,7 @@ export default function TestDialog({ group }: { group: Group }) {
   const { close } = useDialog();
   const [suffix] = useState(() => uniqueSuffix(connection.now()));
   const [keep, setKeep] = useState(false);
+  const [networks, setNetworks] = useState<KeepNetworks>({});
   const manifest = requestManifest(
     'TestFailover',
     name,
@@ -26,6 +28,7 @@ export default function TestDialog({ group }: { group: Group }) {
     {
       protectionGroupRef: { name: group.name, namespace: group.namespace },
       cleanupPolicy: keep ? 'Manual' : 'Automatic',
+      keepNetworks: networks.keepNetworks,
     },
     useSession(),
   );
@@ -34,7 +37,7 @@ export default function TestDialog({ group }: { group: Group }) {
       title={`Test ${group.name}`}
       submitLabel="Start test"
       manifest={manifest}
-      command={command('pgctl test', [group.id], { keep })}
+      command={command('pgctl test', [group.id], { keep, 'keep-networks': networks.keepNetworks })}
       submit={() => objects.create(name, manifest)}
       onSuccess={() => {
         close();
@@ -52,6 +55,7 @@ export default function TestDialog({ group }: { group: Group }) {
         value={keep}
         onChange={setKeep}
       />
+      <KeepNetworksFields value={networks} onChange={setNetworks} />
     </ActionDialog>
   );
 }

@@ -60,7 +60,8 @@ function Summary({ group, details: { current, original } }: TabProps) {
               ),
               'Last test': <LastTest group={group} />,
               'Test schedule':
-                spec.testSchedule && `${spec.testSchedule.cron} (${spec.testSchedule.timeZone ?? 'UTC'})`,
+                spec.testSchedule &&
+                `${spec.testSchedule.cron} (${spec.testSchedule.timeZone ?? 'UTC'})${spec.testSchedule.keepNetworks ? ', keeps networks' : ''}`,
               'Snapshot schedule':
                 spec.snapshots &&
                 `${spec.snapshots.cron} (${spec.snapshots.timeZone ?? 'UTC'}), keeps ${spec.snapshots.keep ?? 7}`,

@@ -9,7 +9,7 @@ import { Subtle } from '../../components/Text';
 import { Panel } from '../../components/View';
 import { useDeployment } from '../../feed/context';
 import { byName } from '../../lib/format';
-import type { PlanSpec, Stage } from '../../model/plan';
+import { allSteps, type PlanSpec, type Stage } from '../../model/plan';
 import { StepsEditor } from './StepsEditor';
 
 const idsOf = (stage: Stage) => stage.groups?.map((group) => `${group.namespace}/${group.name}`) ?? [];
@@ -165,7 +165,11 @@ export function PlanForm({ spec, onChange }: { spec: PlanSpec; onChange: (change
           onChange({ suspend: namespaces.length ? { ...spec.suspend, namespaces } : undefined })
         }
       />
-      <ScheduleFields value={spec.testSchedule} onChange={(testSchedule) => onChange({ testSchedule })} />
+      <ScheduleFields
+        value={spec.testSchedule}
+        onChange={(testSchedule) => onChange({ testSchedule })}
+        hasProbes={allSteps(spec).some((step) => step.probe)}
+      />
     </>
   );
 }

@@ -9,6 +9,7 @@ import type { Spec } from '../../api/types';
 import { ActionDialog } from '../../components/ActionDialog';
 import { useDialog } from '../../components/dialogs';
 import { CheckField, RadioField, ReasonField, SelectField } from '../../components/fields';
+import { type KeepNetworks, KeepNetworksFields } from '../../components/KeepNetworksFields';
 import { ErrorNotice, Notice } from '../../components/Status';
 import { Message } from '../../components/Text';
 import { useDeployment } from '../../feed/context';
@@ -51,6 +52,8 @@ function useRunRequest(plan: Plan, spec: Spec<'RecoveryRun'>) {
       emergency: spec.type === 'emergency',
       force: spec.force,
       keep: spec.keep,
+      'keep-networks': spec.keepNetworks,
+      'probe-address': spec.probeAddresses,
       reason: spec.reason,
     }),
     submit: () =>
@@ -198,6 +201,7 @@ export function TestPlanDialog({ plan }: { plan: Plan }) {
   const [target] = useState(() => defaultTarget(plan, state));
   const [reason, setReason] = useState('');
   const [keep, setKeep] = useState(false);
+  const [networks, setNetworks] = useState<KeepNetworks>({});
   const skipped = allSteps(plan.spec)
     .filter((step) => step.approval && !step.when?.types?.includes('test'))
     .map((step) => step.name);
@@ -206,6 +210,7 @@ export function TestPlanDialog({ plan }: { plan: Plan }) {
     type: 'test',
     targetCluster: target,
     keep: keep || undefined,
+    ...networks,
     reason: reason.trim() || undefined,
   });
   return (
@@ -224,6 +229,11 @@ export function TestPlanDialog({ plan }: { plan: Plan }) {
         help="You can inspect them for 24 hours, or until you clean up the test."
         value={keep}
         onChange={setKeep}
+      />
+      <KeepNetworksFields
+        value={networks}
+        onChange={setNetworks}
+        hasProbes={allSteps(plan.spec).some((step) => step.probe)}
       />
       <ReasonField value={reason} onChange={setReason} />
     </ActionDialog>
