@@ -1,5 +1,6 @@
 package io.siterecovery.sandbox.players;
 
+import io.siterecovery.model.ApiGroups;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -234,11 +235,12 @@ final class VmPlayer implements WorkQueue.Work {
   }
 
   /**
-   * The VMs that a world begins with keep to the nodes of their layout, while one of those is on.
+   * The VMs that a world begins with keep to the nodes of their layout, while one of those is on. Their copies in a test have no layout.
    */
   private boolean staysWithItsReplicas(Disk disk) {
     return !Provisioner.allowsRemoteAccess(disk.volume())
         || (!Provisioner.isLinstorVolume(disk.volume())
+            && !disk.volume().getMetadata().getLabels().containsKey(ApiGroups.TEST_LABEL)
             && picker.isOnAnyNode(existing(List.of(disk))));
   }
 
