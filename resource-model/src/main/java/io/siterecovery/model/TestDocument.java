@@ -112,8 +112,8 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
                 new Finding(
                     Tone.WARNING,
                     isolation.state().equals("NotIsolated")
-                        ? "The test network was not isolated."
-                        : "The isolation of the test network was not verified.",
+                        ? "The pod network of the test namespace was not isolated."
+                        : "The isolation of the test namespace's pod network was not verified.",
                     cause(isolation.message())));
   }
 
@@ -171,7 +171,7 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
             : millis == 0
                 ? "Too brief to measure"
                 : String.format(Locale.ROOT, "%.1f s", millis / 1000.0),
-        "Test network",
+        "Pod network",
         isolation != null && isolation.state().equals("Isolated")
             ? "Verified to be isolated"
             : null);
