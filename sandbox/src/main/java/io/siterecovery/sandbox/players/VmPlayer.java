@@ -1,10 +1,10 @@
 package io.siterecovery.sandbox.players;
 
-import io.siterecovery.model.ApiGroups;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.sandbox.players.ClusterApi.Response;
 import io.siterecovery.sandbox.players.Disk.DrbdVolume;
 import io.siterecovery.sandbox.players.KubeVirt.DesiredState;
@@ -235,7 +235,8 @@ final class VmPlayer implements WorkQueue.Work {
   }
 
   /**
-   * The VMs that a world begins with keep to the nodes of their layout, while one of those is on. Their copies in a test have no layout.
+   * The VMs that a world begins with keep to the nodes of their layout, while one of those is on.
+   * Their copies in a test have no layout.
    */
   private boolean staysWithItsReplicas(Disk disk) {
     return !Provisioner.allowsRemoteAccess(disk.volume())

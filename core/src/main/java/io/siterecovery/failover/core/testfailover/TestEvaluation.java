@@ -104,7 +104,7 @@ public final class TestEvaluation {
             ? "%d of %d VMs failed".formatted(failed, machines.size())
             : "%d of %d probes failed".formatted(faults.size(), probes.size());
     String all = String.join("; ", faults);
-    return what + ": " + (all.length() <= 3000 ? all : all.substring(0, 2999) + "…");
+    return what + ": " + (all.length() <= 2800 ? all : all.substring(0, 2799) + "…");
   }
 
   /**
