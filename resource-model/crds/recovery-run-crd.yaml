@@ -194,7 +194,9 @@ spec:
               message: "keep applies only to tests: remove it, or set type: test"
             - rule: '!has(self.keepNetworks) || self.type == ''test'''
               message: "keepNetworks applies only to tests: remove it, or set type: test"
-            - rule: has(self.keepNetworks) == has(oldSelf.keepNetworks) && (!has(self.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks)
+            - rule: has(self.keepNetworks) == has(oldSelf.keepNetworks)
+              message: "keepNetworks is immutable: create a new RecoveryRun"
+            - rule: '!has(self.keepNetworks) || !has(oldSelf.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks'
               message: "keepNetworks is immutable: create a new RecoveryRun"
             - rule: '!has(self.probeAddresses) || (has(self.keepNetworks) && self.keepNetworks)'
               message: "probeAddresses requires keepNetworks: true"

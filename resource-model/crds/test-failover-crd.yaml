@@ -251,9 +251,13 @@ spec:
               message: "testNamespace is immutable: create a new TestFailover"
             - rule: '!has(self.protectionGroupRef.__namespace__) || self.protectionGroupRef.__namespace__ != self.testNamespace'
               message: "testNamespace must not be the group's own namespace: choose a namespace that does not exist yet"
-            - rule: has(self.at) == has(oldSelf.at) && (!has(self.at) || self.at == oldSelf.at)
+            - rule: has(self.at) == has(oldSelf.at)
               message: "at is immutable: create a new TestFailover"
-            - rule: has(self.keepNetworks) == has(oldSelf.keepNetworks) && (!has(self.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks)
+            - rule: '!has(self.at) || !has(oldSelf.at) || self.at == oldSelf.at'
+              message: "at is immutable: create a new TestFailover"
+            - rule: has(self.keepNetworks) == has(oldSelf.keepNetworks)
+              message: "keepNetworks is immutable: create a new TestFailover"
+            - rule: '!has(self.keepNetworks) || !has(oldSelf.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks'
               message: "keepNetworks is immutable: create a new TestFailover"
             - rule: '!has(self.probeAddresses) || (has(self.keepNetworks) && self.keepNetworks)'
               message: "probeAddresses requires keepNetworks: true"

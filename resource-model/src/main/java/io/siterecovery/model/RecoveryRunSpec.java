@@ -47,8 +47,11 @@ import org.jspecify.annotations.Nullable;
     value = "!has(self.keepNetworks) || self.type == 'test'",
     message = "keepNetworks applies only to tests: remove it, or set type: test")
 @Rule(
+    value = "has(self.keepNetworks) == has(oldSelf.keepNetworks)",
+    message = "keepNetworks is immutable: create a new RecoveryRun")
+@Rule(
     value =
-        "has(self.keepNetworks) == has(oldSelf.keepNetworks) && (!has(self.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks)",
+        "!has(self.keepNetworks) || !has(oldSelf.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks",
     message = "keepNetworks is immutable: create a new RecoveryRun")
 @Rule(value = KeptNetworks.NEEDS_KEEP, message = KeptNetworks.NEEDS_KEEP_MESSAGE)
 public record RecoveryRunSpec(

@@ -24,11 +24,17 @@ import org.jspecify.annotations.Nullable;
         "testNamespace must not be the group's own namespace: choose a "
             + "namespace that does not exist yet")
 @Rule(
-    value = "has(self.at) == has(oldSelf.at) && (!has(self.at) || self.at == oldSelf.at)",
+    value = "has(self.at) == has(oldSelf.at)",
     message = "at is immutable: create a new TestFailover")
 @Rule(
+    value = "!has(self.at) || !has(oldSelf.at) || self.at == oldSelf.at",
+    message = "at is immutable: create a new TestFailover")
+@Rule(
+    value = "has(self.keepNetworks) == has(oldSelf.keepNetworks)",
+    message = "keepNetworks is immutable: create a new TestFailover")
+@Rule(
     value =
-        "has(self.keepNetworks) == has(oldSelf.keepNetworks) && (!has(self.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks)",
+        "!has(self.keepNetworks) || !has(oldSelf.keepNetworks) || self.keepNetworks == oldSelf.keepNetworks",
     message = "keepNetworks is immutable: create a new TestFailover")
 @Rule(value = KeptNetworks.NEEDS_KEEP, message = KeptNetworks.NEEDS_KEEP_MESSAGE)
 public record TestFailoverSpec(
