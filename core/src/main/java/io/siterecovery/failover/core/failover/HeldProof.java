@@ -2,9 +2,9 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.proof.EmergencyProof;
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.proof.Situation;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.Map;

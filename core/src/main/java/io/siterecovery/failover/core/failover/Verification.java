@@ -2,12 +2,12 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.proof.EmergencyProof;
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.MismatchedVolumes;
 import io.siterecovery.failover.core.proof.PlannedProof;
 import io.siterecovery.failover.core.proof.ProofGap;
+import io.siterecovery.failover.core.proof.Situation;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
 import io.siterecovery.failover.core.repair.DrbdCommand;

@@ -5,7 +5,6 @@ import static io.siterecovery.events.drbd.DiskState.CONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;

@@ -4,7 +4,6 @@ import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.ReplicationState.ESTABLISHED;
 
 import io.siterecovery.failover.core.loss.LossEstimate;
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.repair.DrbdCommand;

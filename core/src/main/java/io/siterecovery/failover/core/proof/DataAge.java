@@ -62,7 +62,7 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
    */
   static final Duration NOTICED_WITHIN = Duration.ofSeconds(15);
 
-  static DataAge of(EmergencyProof.Situation situation, String resource) {
+  static DataAge of(Situation situation, String resource) {
     Replication all = situation.replication();
     return new DataAge(
         all.reportsOf(resource, situation.source()),

@@ -4,7 +4,6 @@ import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import io.siterecovery.failover.core.replication.Freshness;

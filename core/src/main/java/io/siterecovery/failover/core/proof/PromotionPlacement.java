@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.proof;
 
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Instant;
 import java.util.Comparator;

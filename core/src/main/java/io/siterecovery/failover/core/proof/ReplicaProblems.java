@@ -8,7 +8,6 @@ import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.TargetReplicas.Problem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;

@@ -8,14 +8,11 @@ import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import io.siterecovery.failover.core.replication.Freshness;
-import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,10 +63,8 @@ import java.util.stream.Stream;
  *   <li>A usable replica that {@link DataAge} shows to be older than another is set aside. If DRBD
  *       would still let a VM start from it, it has to be taken down first ({@link
  *       #olderOnesThatStart}).
- *   <li>A node without a current report is awaited if Kubernetes still calls it Ready, because its
- *       agent alone may have failed: at once if its data is known to be newer, and after a minute
- *       if it only may be. A forced promotion also waits for a node that has only just stopped
- *       reporting.
+ *   <li>{@link SilentNodes} says which of the replicas without a current report are awaited,
+ *       because they may have newer data.
  *   <li>While no replica is usable but one may soon be, the problems of all nodes count as
  *       transient, so that a dead node does not end the wait.
  * </ol>
@@ -94,20 +89,18 @@ final class TargetReplicas {
    */
   record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean isVeto) {}
 
-  private static final Duration TO_RELOAD = Duration.ofSeconds(30);
-  private static final Duration TO_RESTART = Duration.ofSeconds(10);
-
-  /** A node that has lost its power stays Ready for 50 s, with Kubernetes' defaults. */
-  private static final Duration TO_BE_NOT_READY = Duration.ofSeconds(60);
-
   private final Situation situation;
   private final String resource;
   private final Set<Integer> numbers;
-  private final List<NodeReport> reporting = new ArrayList<>();
+  private final List<NodeReport> reporting;
   private final List<NodeReport> usable = new ArrayList<>();
   private final List<Problem> problems = new ArrayList<>();
   private final DataAge age;
   private final LostPeers lostPeers;
+  private final SilentNodes silent;
+
+  /** Replicas that may have the newest data, on nodes whose agent alone has failed. */
+  private final List<NodeReport> awaited;
 
   /** Replicas that lack writes which another host of the target has. */
   private final List<NodeReport> older = new ArrayList<>();
@@ -119,16 +112,26 @@ final class TargetReplicas {
     this.situation = situation;
     this.resource = resource;
     this.numbers = situation.replication().numbersOf(resource);
-    for (NodeReport report : situation.replication().reportsOf(resource, situation.target())) {
-      if (disks(report).findAny().isPresent()) {
-        register(report);
-      }
-    }
+    List<NodeReport> replicas =
+        situation.replication().reportsOf(resource, situation.target()).stream()
+            .filter(report -> disks(report).findAny().isPresent())
+            .toList();
+    this.reporting =
+        replicas.stream().filter(r -> r.isCurrentAt(situation.now(), Freshness.PROOF)).toList();
     this.age = DataAge.of(situation, resource);
     this.lostPeers = new LostPeers(situation, resource, reporting);
+    this.silent = new SilentNodes(situation, resource, reporting, age);
+    List<NodeReport> notReporting = replicas.stream().filter(r -> !reporting.contains(r)).toList();
+
+    notReporting.forEach(this::noteSilence);
     reporting.forEach(this::assess);
     setOlderOnesAside();
-    newerReadyHosts().forEach(this::await);
+    this.awaited =
+        notReporting.stream()
+            .filter(report -> disks(report).allMatch(TargetReplicas::mayBeLatest))
+            .filter(report -> silent.isAwaited(report, usable))
+            .toList();
+    awaited.forEach(this::await);
     waitForUncertainReplicas();
   }
 
@@ -159,7 +162,9 @@ final class TargetReplicas {
 
   /** With {@code force: true}, the other nodes are skipped as soon as one replica is usable. */
   boolean maySkipOthers() {
-    return hasEnoughUsable() && !mayNewerHostReturn() && newerReadyHosts().findAny().isEmpty();
+    return hasEnoughUsable()
+        && awaited.isEmpty()
+        && (usable.stream().anyMatch(this::acceptsWrites) || !silent.delayForcedPromotion(usable));
   }
 
   /** Whether problems of other nodes can only delay the start, and not prevent it. */
@@ -167,85 +172,11 @@ final class TargetReplicas {
     return situation.confirmed() && !usable.isEmpty();
   }
 
-  /**
-   * A forced promotion cannot be undone, and an agent runs it at once. So it waits for a host that
-   * has only just stopped reporting, as when its agent restarts, and that may have newer data.
-   */
-  private boolean mayNewerHostReturn() {
-    return usable.stream().noneMatch(this::acceptsWrites)
-        && situation.replication().reportsOf(resource, situation.target()).stream()
-            .filter(
-                report ->
-                    report.hasDisk()
-                        && !reporting.contains(report)
-                        && (mayReportSoon(report) || isUpAndNewer(report)))
-            .anyMatch(
-                unreachable ->
-                    usable.stream().noneMatch(r -> LostPeers.isConnected(r, unreachable.node())));
-  }
-
-  /**
-   * An agent that is reloading may have crashed after it promoted its disk, and a second promotion
-   * would let the two replicas diverge. It may also never manage to read DRBD, so after {@link
-   * #TO_RELOAD} it is awaited only if its data is newer.
-   */
-  private boolean mayReportSoon(NodeReport report) {
-    return report.heartbeat() instanceof Heartbeat.Received heartbeat
-        && heartbeat.moduleLoaded()
-        && Freshness.REPORT.isAlive(heartbeat.appendedAt(), situation.now())
-        && (heartbeat.complete()
-            || heartbeat
-                .reloadingSince()
-                .filter(situation.now().minus(TO_RELOAD)::isBefore)
-                .isPresent()
-            || isNewest(report));
-  }
-
-  /** Nodes that may have newer data than any usable replica, and whose agent alone has failed. */
-  private Stream<NodeReport> newerReadyHosts() {
-    return situation.replication().reportsOf(resource, situation.target()).stream()
-        .filter(report -> situation.replication().ready().contains(report.node()))
-        .filter(report -> !usable.isEmpty() && disks(report).findAny().isPresent())
-        .filter(report -> disks(report).allMatch(TargetReplicas::mayBeLatest))
-        .filter(this::hasLostOnlyItsAgent)
-        .filter(
-            report ->
-                usable.stream()
-                    .noneMatch(
-                        other ->
-                            LostPeers.isConnected(other, report.node())
-                                || age.isOlder(report, other)));
-  }
-
-  /** Data that is known to be newer is awaited from the moment that its report is not current. */
-  private boolean hasLostOnlyItsAgent(NodeReport report) {
-    return isNewest(report)
-        ? !reporting.contains(report) && (mayReportSoon(report) || isSilentFor(report, TO_RESTART))
-        : isSilentFor(report, TO_BE_NOT_READY);
-  }
-
-  private boolean isSilentFor(NodeReport report, Duration time) {
-    return report.heartbeat() instanceof Heartbeat.Received heartbeat
-        && heartbeat.appendedAt().plus(time).isBefore(situation.now());
-  }
-
   private void await(NodeReport report) {
     problems.removeIf(problem -> problem.node().equals(report.node()));
     problems.add(
         new Problem(
             report.node(), report.issue(NodeProblem.NEWEST_DATA_NOT_REPORTED), true, false));
-  }
-
-  /** Only the agent has failed if a source node is still connected to the host. */
-  private boolean isUpAndNewer(NodeReport report) {
-    return isNewest(report)
-        && situation.replication().reportsOf(resource, situation.source()).stream()
-            .filter(source -> source.isCurrentAt(situation.now(), Freshness.PROOF))
-            .anyMatch(source -> LostPeers.isConnected(source, report.node()));
-  }
-
-  private boolean isNewest(NodeReport report) {
-    return usable.stream().allMatch(other -> age.isOlder(other, report));
   }
 
   /**
@@ -368,13 +299,9 @@ final class TargetReplicas {
     }
   }
 
-  private void register(NodeReport report) {
-    if (!report.isCurrentAt(situation.now(), Freshness.PROOF)) {
-      ReplicaIssue issue = report.whyNotCurrent(situation.now(), Freshness.PROOF);
-      problems.add(new Problem(report.node(), issue, mayComeBack(report), false));
-    } else {
-      reporting.add(report);
-    }
+  private void noteSilence(NodeReport report) {
+    ReplicaIssue issue = report.whyNotCurrent(situation.now(), Freshness.PROOF);
+    problems.add(new Problem(report.node(), issue, silent.isTransient(report), false));
   }
 
   private void assess(NodeReport report) {
@@ -385,26 +312,6 @@ final class TargetReplicas {
       usable.add(report);
     }
     problems.addAll(own);
-  }
-
-  /**
-   * A node that has not reported for a while is not awaited, unless no target node is reporting. In
-   * that case all records are late, which says nothing about a single node.
-   */
-  private boolean mayComeBack(NodeReport report) {
-    return switch (report.heartbeat()) {
-      case Heartbeat.Missing _ -> true;
-      case Heartbeat.Received heartbeat ->
-          heartbeat.moduleLoaded()
-              && (Freshness.REPORT.isAlive(heartbeat.appendedAt(), situation.now())
-                  || noneIsReporting());
-    };
-  }
-
-  private boolean noneIsReporting() {
-    return situation.replication().reports().stream()
-        .filter(r -> r.cluster().equals(situation.target()))
-        .noneMatch(r -> r.isCurrentAt(situation.now(), Freshness.REPORT));
   }
 
   /**

@@ -45,7 +45,7 @@ import java.util.Optional;
 final class Activation {
 
   /** How long a stopped VM waits for the connection to the other cluster. */
-  private static final Duration MAX_CUT = Duration.ofSeconds(30);
+  private static final Duration MAX_DISCONNECTION = Duration.ofSeconds(30);
 
   private static final String SAME_NAMES =
       "the DRBD Operator must report the same frontendPVC and drbdResource on both clusters";
@@ -123,7 +123,7 @@ final class Activation {
     }
     if (!observed.isInPlace()
         && observed.any(Replica::isDisconnected)
-        && isOver(status, MAX_CUT, observed)) {
+        && isOver(status, MAX_DISCONNECTION, observed)) {
       return undo(status, disconnected(observed), observed);
     }
     if (isOver(status, MAX_STOP, observed)) {

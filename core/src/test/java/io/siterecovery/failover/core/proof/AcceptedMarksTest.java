@@ -14,7 +14,6 @@ import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.loss.LossEstimate;
 import io.siterecovery.failover.core.loss.LossEstimate.Outcome;
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.failover.core.replication.Replication;

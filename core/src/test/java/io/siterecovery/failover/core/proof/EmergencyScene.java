@@ -19,7 +19,6 @@ import io.siterecovery.events.drbd.ReplicationState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.proof.EmergencyProof.Situation;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
