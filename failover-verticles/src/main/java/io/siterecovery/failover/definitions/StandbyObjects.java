@@ -6,6 +6,7 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.StandbyCheck;
 import io.siterecovery.failover.core.fit.Obstacle;
+import io.siterecovery.failover.core.group.membership.AddedDisks;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
@@ -13,7 +14,6 @@ import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.group.status.EditFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.plan.SiteObjectName;
-import io.siterecovery.failover.view.AddedDisks;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
@@ -80,7 +80,7 @@ record StandbyObjects(
   }
 
   private AddedDisks addedDisks() {
-    return new AddedDisks(view, observed.sites());
+    return new AddedDisks(observed.sites(), view::drbd);
   }
 
   private Site activeSite() {

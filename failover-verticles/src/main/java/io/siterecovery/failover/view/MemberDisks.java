@@ -8,12 +8,9 @@ import io.siterecovery.events.cluster.StorageClassFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.events.drbd.DiskState;
-import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.group.membership.ReplicaPlacement;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
@@ -184,7 +181,10 @@ final class MemberDisks {
     return discs == null
         ? Set.of()
         : discs.stream()
-            .filter(claim -> isLocal(view, sites, of(cluster, namespace, claim, List.of())))
+            .filter(
+                claim ->
+                    ReplicaPlacement.isLocal(
+                        of(cluster, namespace, claim, List.of()), sites, view::drbd))
             .collect(Collectors.toSet());
   }
 
@@ -196,28 +196,6 @@ final class MemberDisks {
         && !disk.isBeingDeleted()
         && disk.pvc().filter(pvc -> !Boolean.TRUE.equals(pvc.sharedFiles())).isPresent()
         && disk.storageClass().filter(ReplicaPlacement::spans).isPresent();
-  }
-
-  /**
-   * Whether a disc exists on one site only. The storage class determines the replicas of new
-   * volumes; DRBD also reports a replica that was added later.
-   */
-  static boolean isLocal(TenantView view, List<String> sites, Disk disc) {
-    if (disc.pvc().isEmpty() || disc.storageClass().filter(ReplicaPlacement::spans).isPresent()) {
-      return false;
-    }
-    String resource =
-        disc.pv()
-            .map(PersistentVolumeFact::volumeHandle)
-            .map(handle -> VolumeHandle.of(handle).resource())
-            .orElse("");
-    return !view.drbd(resource).stream()
-        .filter(
-            replica ->
-                replica.state().volumes().stream().anyMatch(v -> !v.disk().is(DiskState.DISKLESS)))
-        .map(RoutedDrbdState::cluster)
-        .collect(Collectors.toSet())
-        .containsAll(sites);
   }
 
   /**

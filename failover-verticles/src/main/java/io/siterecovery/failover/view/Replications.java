@@ -13,6 +13,7 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.drbd.Word;
+import io.siterecovery.failover.core.group.membership.AddedDisks;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
@@ -161,7 +162,7 @@ final class Replications {
       Site active, List<Site> sites, Optional<ObservedOwnership> ownership) {
     Set<String> left =
         ownership.map(o -> o.ownership().notRecoveredAt(active.cluster())).orElse(Set.of());
-    AddedDisks added = new AddedDisks(view, sites);
+    AddedDisks added = new AddedDisks(sites, view::drbd);
     List<GroupVolume> omitted = new ArrayList<>();
     for (Site site : sites) {
       boolean isActive = site.cluster().equals(active.cluster());
@@ -326,7 +327,7 @@ final class Replications {
   }
 
   private Stream<GroupVolume> volumesOn(Site site, List<Site> sites) {
-    AddedDisks added = new AddedDisks(view, sites);
+    AddedDisks added = new AddedDisks(sites, view::drbd);
     return site.members().stream()
         .flatMap(
             m ->

@@ -1,10 +1,19 @@
 package io.siterecovery.failover.core.group.membership;
 
+import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.StorageClassFact;
+import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.RoutedDrbdState;
+import io.siterecovery.failover.core.group.model.Member.Disk;
+import io.siterecovery.failover.core.replication.VolumeHandle;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Where a LINSTOR storage class places replicas. Keys are case-insensitive, with or without the
@@ -33,6 +42,29 @@ public final class ReplicaPlacement {
     return storageClass.provisioner().equals(PROVISIONER)
         && placement.count() >= MINIMUM
         && placement.isReplicated();
+  }
+
+  /**
+   * Whether a disk exists at one site only. The storage class determines the replicas of new
+   * volumes; DRBD also reports a replica that was added later.
+   */
+  public static boolean isLocal(
+      Disk disk, List<String> sites, Function<String, Collection<RoutedDrbdState>> replicas) {
+    if (disk.pvc().isEmpty() || disk.storageClass().filter(ReplicaPlacement::spans).isPresent()) {
+      return false;
+    }
+    String resource =
+        disk.pv()
+            .map(PersistentVolumeFact::volumeHandle)
+            .map(handle -> VolumeHandle.of(handle).resource())
+            .orElse("");
+    return !replicas.apply(resource).stream()
+        .filter(
+            replica ->
+                replica.state().volumes().stream().anyMatch(v -> !v.disk().is(DiskState.DISKLESS)))
+        .map(RoutedDrbdState::cluster)
+        .collect(Collectors.toSet())
+        .containsAll(sites);
   }
 
   /** Number of replicas of a new volume; 1 is LINSTOR's own default. */

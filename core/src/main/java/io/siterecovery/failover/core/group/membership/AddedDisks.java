@@ -1,20 +1,35 @@
-package io.siterecovery.failover.view;
+package io.siterecovery.failover.core.group.membership;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.group.model.DiskChanges;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.VolumeHandle;
-import io.siterecovery.failover.view.facts.TenantView;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Classifies the disks that a VM has at one site and its definition at the other site lacks. */
-public record AddedDisks(TenantView view, List<Site> sites) {
+/**
+ * Decides what a failover does with a disk that a VM has at one site, while its definition at the
+ * other site does not. Such a disk is <em>added</em>, and is one of two kinds:
+ *
+ * <ul>
+ *   <li>An <em>extra</em> disk, if the other definition has no disk that this one lacks. The VM
+ *       there is complete without it, and can be recovered. If the disk may hold data, it is
+ *       <em>omitted</em>: a failover must report its data as lost.
+ *   <li>A <em>replacement</em> otherwise. It may have taken over the data of a disk that the other
+ *       definition still has, which is then outdated.
+ * </ul>
+ *
+ * @param replicas the last report of each node about a DRBD resource
+ */
+public record AddedDisks(List<Site> sites, Function<String, Collection<RoutedDrbdState>> replicas) {
 
   /**
    * Whether the disk cannot reach the other site, or has not yet, so that the VM there goes without
@@ -38,7 +53,7 @@ public record AddedDisks(TenantView view, List<Site> sites) {
    * The disks whose data a failover from this site would leave behind. A site that is lost may have
    * created a PVC without reporting it.
    */
-  Stream<GroupVolume> omitted(Site site, Member member) {
+  public Stream<GroupVolume> omitted(Site site, Member member) {
     DiskChanges changes = changes(site, member);
     return member.disks().stream()
         .filter(disk -> changes.isExtra(disk.claim()))
@@ -56,8 +71,8 @@ public record AddedDisks(TenantView view, List<Site> sites) {
   private boolean isReplicated(Disk disk) {
     return disk.isOfDrbdOperator()
         || (disk.pvc().filter(pvc -> Boolean.TRUE.equals(pvc.sharedFiles())).isEmpty()
-            && !MemberDisks.isLocal(
-                view, sites.stream().map(site -> site.cluster().name()).toList(), disk));
+            && !ReplicaPlacement.isLocal(
+                disk, sites.stream().map(site -> site.cluster().name()).toList(), replicas));
   }
 
   /** The last reports of a lost site prove nothing, and the surviving VM needs all its disks. */
@@ -70,7 +85,7 @@ public record AddedDisks(TenantView view, List<Site> sites) {
   }
 
   private boolean isUpToDate(VolumeHandle handle, Site site) {
-    return view.drbd(handle.resource()).stream()
+    return replicas.apply(handle.resource()).stream()
         .filter(replica -> replica.cluster().equals(site.cluster().name()))
         .flatMap(replica -> replica.state().volumes().stream())
         .anyMatch(
