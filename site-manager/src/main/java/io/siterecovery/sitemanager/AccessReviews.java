@@ -52,8 +52,8 @@ record AccessReviews(UserClient calls) {
    */
   void require(RoutingContext context, Permission permission) {
     String deployment =
-        permission.equals(Permission.ONBOARD) ? "" : SiteManager.name(context, "deployment");
-    if (!isAllowed(await(review(SiteManager.session(context), deployment, permission)))) {
+        permission.equals(Permission.ONBOARD) ? "" : Exchanges.name(context, "deployment");
+    if (!isAllowed(await(review(Exchanges.session(context), deployment, permission)))) {
       throw new RequestRefused(403, permission.refusal(deployment));
     }
   }

@@ -1,7 +1,6 @@
 package io.siterecovery.sitemanager;
 
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.sitemanager.Sessions.Session;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -27,23 +26,7 @@ final class ActionRoutes {
         context,
         ResourceKind.FAILOVER,
         FailoverRequests.of(
-            SiteManager.body(context), SiteManager.session(context).name(), times.next()));
-  }
-
-  /**
-   * Creates a site recovery. Answers with its name, and with the name that the Failover of each
-   * group without a plan will have. If this fails, the console requests the groups one by one.
-   */
-  void run(RoutingContext context) {
-    access.require(context, Permission.FAIL_OVER);
-    Session session = SiteManager.session(context);
-    JsonObject run = FailoverRequests.run(SiteManager.body(context), session.name(), times.next());
-    JsonObject created =
-        calls
-            .cluster(
-                session.token(), HttpMethod.POST, path(context, ResourceKind.RECOVERY_RUN), run)
-            .orRefuse();
-    SiteManager.json(context, 200, FailoverRequests.created(created));
+            RequestBodies.read(context), Exchanges.session(context).name(), times.next()));
   }
 
   void test(RoutingContext context) {
@@ -52,20 +35,19 @@ final class ActionRoutes {
         context,
         ResourceKind.TEST_FAILOVER,
         FailoverRequests.test(
-            SiteManager.body(context), SiteManager.session(context).name(), times.next()));
+            RequestBodies.read(context), Exchanges.session(context).name(), times.next()));
   }
 
   void cancel(RoutingContext context) {
     access.require(context, Permission.CANCEL);
-    String path =
-        path(context, ResourceKind.FAILOVER) + "/" + SiteManager.name(context, "failover");
+    String path = path(context, ResourceKind.FAILOVER) + "/" + Exchanges.name(context, "failover");
     JsonObject patch = new JsonObject().put("spec", new JsonObject().put("cancel", true));
     write(context, HttpMethod.PATCH, path, patch);
   }
 
   /** Deletes a dry run that the console created. Real Failovers are kept as history. */
   void deleteDryRun(RoutingContext context) {
-    String failover = SiteManager.name(context, "failover");
+    String failover = Exchanges.name(context, "failover");
     if (!FailoverRequests.isDryRun(failover)) {
       throw new RequestRefused(403, "only dry runs created by Site Manager can be deleted here");
     }
@@ -76,26 +58,25 @@ final class ActionRoutes {
   /** Deletes a TestFailover. Its copies are deleted with it. */
   void deleteTest(RoutingContext context) {
     access.require(context, Permission.CLEAN_UP);
-    String path =
-        path(context, ResourceKind.TEST_FAILOVER) + "/" + SiteManager.name(context, "test");
+    String path = path(context, ResourceKind.TEST_FAILOVER) + "/" + Exchanges.name(context, "test");
     write(context, HttpMethod.DELETE, path, null);
   }
 
   private void create(RoutingContext context, ResourceKind kind, JsonObject object) {
     calls
-        .cluster(SiteManager.session(context).token(), HttpMethod.POST, path(context, kind), object)
+        .cluster(Exchanges.session(context).token(), HttpMethod.POST, path(context, kind), object)
         .orRefuse();
     String name = object.getJsonObject("metadata").getString("name");
-    SiteManager.json(context, 201, new JsonObject().put("name", name));
+    Exchanges.json(context, 201, new JsonObject().put("name", name));
   }
 
   private void write(
       RoutingContext context, HttpMethod method, String path, @Nullable JsonObject body) {
-    calls.cluster(SiteManager.session(context).token(), method, path, body).orRefuse();
-    SiteManager.json(context, 200, new JsonObject());
+    calls.cluster(Exchanges.session(context).token(), method, path, body).orRefuse();
+    Exchanges.json(context, 200, new JsonObject());
   }
 
   private static String path(RoutingContext context, ResourceKind kind) {
-    return ObjectRoutes.path(kind, "dr-" + SiteManager.name(context, "deployment"));
+    return ObjectRoutes.path(kind, "dr-" + Exchanges.name(context, "deployment"));
   }
 }

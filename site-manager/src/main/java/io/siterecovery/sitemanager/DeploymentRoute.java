@@ -11,15 +11,11 @@ public enum DeploymentRoute {
   FOLLOW("GET", "/feed"),
   /** The preflight checks of both clusters, including the age of their credentials. */
   CHECK("GET", "/preflight"),
-  ORDER("POST", "/failovers"),
-  /** Fails over many groups with one RecoveryRun. */
-  RUN("POST", "/runs"),
+  CREATE_FAILOVER("POST", "/failovers"),
   CANCEL("POST", "/failovers/:failover/cancel"),
-  /** Removes a dry run. */
-  FORGET("DELETE", "/failovers/:failover"),
+  DELETE_DRY_RUN("DELETE", "/failovers/:failover"),
   TEST("POST", "/tests"),
-  /** Cleans up a test failover. */
-  CLEAR("DELETE", "/tests/:test"),
+  DELETE_TEST("DELETE", "/tests/:test"),
   CORDON("POST", "/cordon"),
   /** A group's complete objects on all clusters. */
   GROUP("GET", "/groups/:namespace/:name"),

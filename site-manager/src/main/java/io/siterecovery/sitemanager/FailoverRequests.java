@@ -3,13 +3,10 @@ package io.siterecovery.sitemanager;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.FailoverSpecBuilder;
-import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.model.RunNames;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverSpecBuilder;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -20,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the Failover, RecoveryRun or TestFailover that a user requests in the console. The API
- * server validates its content.
+ * Builds the Failover or TestFailover that a user requests in the console. The API server validates
+ * its content.
  */
 final class FailoverRequests {
 
@@ -36,9 +33,6 @@ final class FailoverRequests {
 
   private static final List<String> FAILOVER_FIELDS =
       List.of("group", "namespace", "target", "emergency", "force", "partial", "dryRun", "reason");
-  private static final List<String> RUN_FIELDS = List.of("groups", "target", "emergency", "reason");
-  private static final List<String> RUN_GROUP_FIELDS =
-      List.of("group", "namespace", "force", "plan");
   private static final List<String> TEST_FIELDS = List.of("group", "namespace", "keep");
 
   /**
@@ -67,48 +61,6 @@ final class FailoverRequests {
         ResourceKind.FAILOVER, name(group, dryRun ? "dry-run" : "failover", now), user, spec);
   }
 
-  /** The RecoveryRun that recovers the listed groups, each with its plan if it has one. */
-  static JsonObject run(JsonObject body, Optional<String> user, Instant now) {
-    requireKnown(body, RUN_FIELDS);
-    if (!(body.getValue("groups") instanceof JsonArray listed) || listed.isEmpty()) {
-      throw new IllegalArgumentException("groups must be a list of groups");
-    }
-    JsonArray groups = new JsonArray();
-    for (Object item : listed) {
-      if (!(item instanceof JsonObject group)) {
-        throw new IllegalArgumentException("each of groups must be an object");
-      }
-      requireKnown(group, RUN_GROUP_FIELDS);
-      JsonObject entry =
-          JsonObject.of(
-              "namespace",
-              text(group, "namespace"),
-              "name",
-              group(group),
-              "force",
-              flag(group, "force"));
-      Optional.ofNullable(text(group, "plan")).ifPresent(plan -> entry.put("plan", plan));
-      groups.add(entry);
-    }
-    String type = flag(body, "emergency") ? RecoveryRunSpec.EMERGENCY : RecoveryRunSpec.PLANNED;
-    JsonObject spec = JsonObject.of("groups", groups, "targetCluster", target(body), "type", type);
-    Optional.ofNullable(text(body, "reason")).ifPresent(reason -> spec.put("reason", reason));
-    return newRequest(ResourceKind.RECOVERY_RUN, name("site", type, now), user, spec);
-  }
-
-  /** The answer for a stored site recovery. */
-  static JsonObject created(JsonObject run) {
-    JsonObject metadata = run.getJsonObject("metadata");
-    JsonObject failovers = new JsonObject();
-    for (Object item : run.getJsonObject("spec").getJsonArray("groups")) {
-      if (item instanceof JsonObject group && !group.containsKey("plan")) {
-        String id = group.getString("namespace") + "/" + group.getString("name");
-        failovers.put(id, RunNames.child(metadata.getString("uid"), id.replace('/', '.'), 1));
-      }
-    }
-    return JsonObject.of("name", metadata.getString("name"), "failovers", failovers);
-  }
-
   /** The TestFailover of a group; its copies are removed after the check, or kept for a day. */
   static JsonObject test(JsonObject body, Optional<String> user, Instant now) {
     requireKnown(body, TEST_FIELDS);
@@ -134,11 +86,6 @@ final class FailoverRequests {
 
   private static JsonObject newRequest(
       ResourceKind kind, String name, Optional<String> user, Record spec) {
-    return newRequest(kind, name, user, new JsonObject(ResourceJson.write(spec).toString()));
-  }
-
-  private static JsonObject newRequest(
-      ResourceKind kind, String name, Optional<String> user, JsonObject spec) {
     JsonObject metadata = new JsonObject().put("name", name);
     user.ifPresent(
         by -> metadata.put("annotations", new JsonObject().put(ApiGroups.ORDERED_BY, by)));
@@ -146,7 +93,7 @@ final class FailoverRequests {
         .put("apiVersion", kind.apiVersion())
         .put("kind", kind.kind())
         .put("metadata", metadata)
-        .put("spec", spec);
+        .put("spec", new JsonObject(ResourceJson.write(spec).toString()));
   }
 
   private static String name(String group, String what, Instant now) {

@@ -42,7 +42,7 @@ final class FeedRoutes {
           .computeIfAbsent(name, _ -> new DeploymentFeed(vertx, calls, sessions, name, clock))
           .join(
               new FeedReader(
-                  SiteManager.session(context),
+                  Exchanges.session(context),
                   context.response(),
                   PageFiles.acceptsGzip(context),
                   "true".equals(context.request().getParam("brief"))));
@@ -57,7 +57,7 @@ final class FeedRoutes {
   /** The VMs and PVCs of a namespace, and the storage classes. */
   void disks(RoutingContext context) {
     ResourceDetails details = details(authorized(context));
-    String namespace = SiteManager.name(context, "namespace");
+    String namespace = Exchanges.name(context, "namespace");
     respond(
         context,
         details.find(
@@ -86,12 +86,12 @@ final class FeedRoutes {
   /** The report of a test failover, wherever it was requested. */
   void testReport(RoutingContext context) {
     ResourceDetails details = details(authorized(context));
-    String name = SiteManager.name(context, "name");
+    String name = Exchanges.name(context, "name");
     ResourceDetails.Key test =
         new ResourceDetails.Key(
             String.valueOf(context.pathParam("cluster")),
             "TestFailover",
-            SiteManager.name(context, "namespace"),
+            Exchanges.name(context, "namespace"),
             name);
     JsonArray found = details.find(test::equals);
     if (found.isEmpty()) {
@@ -101,8 +101,8 @@ final class FeedRoutes {
   }
 
   private JsonArray groupObjects(RoutingContext context, String deployment) {
-    String namespace = SiteManager.name(context, "namespace");
-    String group = SiteManager.name(context, "name");
+    String namespace = Exchanges.name(context, "namespace");
+    String group = Exchanges.name(context, "name");
     return details(deployment)
         .find(
             key ->
@@ -122,7 +122,7 @@ final class FeedRoutes {
   }
 
   private ResourceDetails drbd(RoutingContext context, String deployment) {
-    Session session = SiteManager.session(context);
+    Session session = Exchanges.session(context);
     replicas.values().removeIf(ReplicaWatch::isClosed);
     ReplicaWatch watch =
         replicas.computeIfAbsent(
@@ -132,12 +132,12 @@ final class FeedRoutes {
 
   /** The name of the deployment, once the user has proved to be one of its viewers. */
   private String authorized(RoutingContext context) {
-    String name = SiteManager.name(context, "deployment");
-    calls.deployment(SiteManager.session(context).token(), name);
+    String name = Exchanges.name(context, "deployment");
+    calls.deployment(Exchanges.session(context).token(), name);
     return name;
   }
 
   private static void respond(RoutingContext context, JsonArray items) {
-    SiteManager.json(context, 200, new JsonObject().put("items", items));
+    Exchanges.json(context, 200, new JsonObject().put("items", items));
   }
 }

@@ -73,12 +73,12 @@ final class LoginRoutes {
       context.response().addCookie(Sessions.cookie(FAILURE, "", false).setMaxAge(0));
       methods.put("failure", URLDecoder.decode(failure.getValue(), StandardCharsets.UTF_8));
     }
-    SiteManager.json(context, 200, methods);
+    Exchanges.json(context, 200, methods);
   }
 
   /** Answers with the page that ends the issuer's session too, if it has one. */
   void logOut(RoutingContext context) {
-    Session session = SiteManager.session(context);
+    Session session = Exchanges.session(context);
     sessions.close(session);
     context.response().addCookie(Sessions.cookie(Sessions.COOKIE, "", false).setMaxAge(0));
     JsonObject next = new JsonObject();
@@ -91,12 +91,12 @@ final class LoginRoutes {
             "You are still logged in at the identity provider, because " + e.getMessage() + ".");
       }
     }
-    SiteManager.json(context, 200, next);
+    Exchanges.json(context, 200, next);
   }
 
   /** The token in the body of a request. */
   static SecretText token(RoutingContext context, String cluster) {
-    String text = SiteManager.body(context).getString("token", "").strip();
+    String text = RequestBodies.read(context).getString("token", "").strip();
     if (text.isEmpty() || text.length() > MAX_TOKEN || !text.matches("[!-~]+")) {
       throw new IllegalArgumentException("enter a valid token from " + cluster);
     }
@@ -107,17 +107,17 @@ final class LoginRoutes {
     SecretText token = token(context, "the quorum cluster");
     review(token).orRefuse();
     Session session = open(context, token, isSecure(context), false);
-    SiteManager.json(context, 200, new JsonObject().put("user", session.user()));
+    Exchanges.json(context, 200, new JsonObject().put("user", session.user()));
   }
 
   private void begin(RoutingContext context, OidcLogin issuer) {
     try {
       OidcLogin.Started login = issuer.begin(origin(context) + CALLBACK);
       context.response().addCookie(Sessions.cookie(STATE, login.state(), isSecure(context)));
-      SiteManager.json(context, 200, new JsonObject().put("location", login.location()));
+      Exchanges.json(context, 200, new JsonObject().put("location", login.location()));
     } catch (OidcLogin.Refused e) {
       logFailure(e.getMessage());
-      SiteManager.refuse(context, 502, e.getMessage() + "; log in with a token");
+      Exchanges.refuse(context, 502, e.getMessage() + "; log in with a token");
     }
   }
 

@@ -20,8 +20,8 @@ record NodeRoutes(SiteLogins sites) {
 
   void markOutOfService(RoutingContext context) {
     sites.access().require(context, Permission.FAIL_OVER);
-    String name = SiteManager.name(context, "node");
-    SiteLogins.Login login = sites.of(context, SiteManager.name(context, "site"));
+    String name = Exchanges.name(context, "node");
+    SiteLogins.Login login = sites.of(context, Exchanges.name(context, "site"));
     Set<String> failedOver = failedOver(RequestBodies.read(context));
     String path = "/api/v1/nodes/" + name;
     for (int write = 1; ; write++) {
@@ -47,7 +47,7 @@ record NodeRoutes(SiteLogins sites) {
           login.call(HttpMethod.PUT, path, new JsonObject(node.toString()));
       if (written.status() != 409 || write == MAX_WRITES) {
         written.orRefuse();
-        SiteManager.json(context, 200, new JsonObject());
+        Exchanges.json(context, 200, new JsonObject());
         return;
       }
     }

@@ -47,14 +47,14 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
   void read(RoutingContext context) {
     Collection objects = collection(context, kind(context), "get");
     JsonObject object = objects.call(HttpMethod.GET, suffix(context), null).orRefuse();
-    SiteManager.json(context, 200, object);
+    Exchanges.json(context, 200, object);
   }
 
   void create(RoutingContext context) {
     Collection objects = collection(context, kind(context), "create");
     JsonObject manifest = RequestBodies.readLarge(context);
     JsonObject created = objects.call(HttpMethod.POST, WRITE_OPTIONS, manifest).orRefuse();
-    SiteManager.json(context, 201, created);
+    Exchanges.json(context, 201, created);
   }
 
   /** Replaces the spec, unless it has changed since the generation that the user edited. */
@@ -79,7 +79,7 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
       String suffix = suffix(context) + WRITE_OPTIONS;
       Response written = objects.call(HttpMethod.PUT, suffix, latest.put("spec", spec));
       if (written.status() != 409 || write == MAX_WRITES) {
-        SiteManager.json(context, 200, written.orRefuse());
+        Exchanges.json(context, 200, written.orRefuse());
         return;
       }
     }
@@ -96,9 +96,9 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
             context,
             zone.plural().equals(context.pathParam("kind")) ? zone : kind(context),
             "patch");
-    JsonObject patch = SiteManager.body(context);
+    JsonObject patch = RequestBodies.read(context);
     JsonObject patched = objects.call(HttpMethod.PATCH, suffix(context), patch).orRefuse();
-    SiteManager.json(context, 200, patched);
+    Exchanges.json(context, 200, patched);
   }
 
   /** Deletes the very object that the user has seen, which the parameter {@code uid} names. */
@@ -116,7 +116,7 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
         JsonObject.of("apiVersion", "v1", "kind", "DeleteOptions")
             .put("preconditions", JsonObject.of("uid", uid));
     objects.call(HttpMethod.DELETE, suffix(context), options).orRefuse();
-    SiteManager.json(context, 200, new JsonObject());
+    Exchanges.json(context, 200, new JsonObject());
   }
 
   private static boolean isDryRun(Collection objects, RoutingContext context) {
@@ -129,7 +129,7 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
 
   void report(RoutingContext context) {
     Collection runs = collection(context, ResourceKind.RECOVERY_RUN, "get");
-    String name = SiteManager.name(context, "name");
+    String name = Exchanges.name(context, "name");
     JsonObject run = runs.call(HttpMethod.GET, "/" + name, null).orRefuse();
     new ReportResponse(context, name).ofRun(run);
   }
@@ -142,15 +142,15 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
     String site = context.request().getParam("site");
     if (site == null) {
       access.require(context, Permission.to(verb, kind.plural()));
-      String path = path(kind, "dr-" + SiteManager.name(context, "deployment"));
+      String path = path(kind, "dr-" + Exchanges.name(context, "deployment"));
       return (method, suffix, body) ->
-          calls.cluster(SiteManager.session(context).token(), method, path + suffix, body);
+          calls.cluster(Exchanges.session(context).token(), method, path + suffix, body);
     }
     access.require(context, Permission.VIEW);
     if (!kind.equals(ResourceKind.PROTECTION_GROUP)) {
       throw new IllegalArgumentException("only protectiongroups can be changed at a site");
     }
-    String path = path(kind, SiteManager.parameter(context, "namespace"));
+    String path = path(kind, Exchanges.parameter(context, "namespace"));
     SiteLogins.Login login = sites.of(context, site);
     return (method, suffix, body) -> login.call(method, path + suffix, body);
   }
@@ -167,6 +167,6 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
   }
 
   private static String suffix(RoutingContext context) {
-    return "/" + SiteManager.name(context, "name");
+    return "/" + Exchanges.name(context, "name");
   }
 }

@@ -51,11 +51,11 @@ record OnboardingRoutes(UserClient calls, AccessReviews access) {
 
   private void forward(
       RoutingContext context, HttpMethod method, String path, @Nullable JsonObject body) {
-    Response response = calls.slowApi(SiteManager.session(context).token(), method, path, body);
-    SiteManager.json(context, 200, response.orRefuse());
+    Response response = calls.slowApi(Exchanges.session(context).token(), method, path, body);
+    Exchanges.json(context, 200, response.orRefuse());
   }
 
   private static String path(RoutingContext context) {
-    return "/deployments/" + SiteManager.name(context, "deployment");
+    return "/deployments/" + Exchanges.name(context, "deployment");
   }
 }

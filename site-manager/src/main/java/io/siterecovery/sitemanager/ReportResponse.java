@@ -24,7 +24,7 @@ record ReportResponse(RoutingContext context, String name) {
     RecoveryRunStatus status = part(run, "status", RecoveryRunStatus.class);
     RunReport report =
         RunReport.of(
-            SiteManager.name(context, "deployment"),
+            Exchanges.name(context, "deployment"),
             name,
             run.getJsonObject("metadata").getString("uid"),
             part(run, "spec", RecoveryRunSpec.class),
@@ -58,7 +58,7 @@ record ReportResponse(RoutingContext context, String name) {
 
   private void send(ReportDocument document) {
     if (asksFor("document")) {
-      SiteManager.json(context, 200, new JsonObject(ResourceJson.write(document).toString()));
+      Exchanges.json(context, 200, new JsonObject(ResourceJson.write(document).toString()));
     } else {
       download("text/html; charset=utf-8", ".html", ReportPage.render(document) + "\n");
     }

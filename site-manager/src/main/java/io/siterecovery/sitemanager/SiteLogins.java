@@ -36,11 +36,11 @@ record SiteLogins(UserClient calls, AccessReviews access) {
 
   void logIn(RoutingContext context) {
     access.require(context, Permission.VIEW);
-    Login login = of(context, SiteManager.name(context, "site"));
+    Login login = of(context, Exchanges.name(context, "site"));
     SecretText token = LoginRoutes.token(context, login.site());
     login.session().siteTokens().put(login.clusterId(), token);
     login.call(HttpMethod.GET, "/api", null).orRefuse();
-    SiteManager.json(context, 200, new JsonObject());
+    Exchanges.json(context, 200, new JsonObject());
   }
 
   /**
@@ -48,10 +48,10 @@ record SiteLogins(UserClient calls, AccessReviews access) {
    * @throws RequestRefused if the deployment has no such site, or its address is not configured
    */
   Login of(RoutingContext context, String site) {
-    Session session = SiteManager.session(context);
+    Session session = Exchanges.session(context);
     JsonObject clusters =
         calls
-            .deployment(session.token(), SiteManager.name(context, "deployment"))
+            .deployment(session.token(), Exchanges.name(context, "deployment"))
             .getJsonObject("clusters", new JsonObject());
     for (String role : clusters.fieldNames()) {
       JsonObject cluster = clusters.getJsonObject(role);

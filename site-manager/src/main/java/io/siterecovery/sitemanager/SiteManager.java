@@ -18,12 +18,10 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.HttpException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +33,6 @@ final class SiteManager extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(SiteManager.class);
   private static final int MAX_HEADER_BYTES = 32 << 10;
 
-  private static final String SESSION = "session";
   private static final int MAX_PREFLIGHTS = 1_000;
 
   /**
@@ -49,9 +46,6 @@ final class SiteManager extends VerticleBase {
       return body.copy().put("ageMs", now - at);
     }
   }
-
-  /** Names of deployments and Failovers, so that no path of another resource can be formed. */
-  private static final String NAME = "[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?";
 
   private final SiteManagerSettings settings;
   private final Sessions sessions = new Sessions();
@@ -84,7 +78,7 @@ final class SiteManager extends VerticleBase {
     UserClient calls = new UserClient(vertx, settings);
     Router router = Router.router(vertx);
     router.route().handler(PageFiles::protect);
-    router.get("/healthz").handler(context -> json(context, 200, new JsonObject()));
+    router.get("/healthz").handler(context -> Exchanges.json(context, 200, new JsonObject()));
     router.route("/api/*").handler(this::rejectCrossOriginWrites);
     router.route("/api/*").handler(RequestBodies::hold);
     LoginRoutes logins = new LoginRoutes(vertx, sessions, calls, settings.issuer());
@@ -93,10 +87,12 @@ final class SiteManager extends VerticleBase {
     router.get("/api/session").handler(context -> whoAmI(context, calls));
     router.delete("/api/session").handler(logins::logOut);
     routeDeployments(router, calls);
-    router.route("/api/*").failureHandler(SiteManager::failed);
+    router.route("/api/*").failureHandler(Exchanges::failed);
     PageFiles.serve(router);
     router.errorHandler(
-        400, context -> refuse(context, 400, "the URL is malformed; write a literal % as %25"));
+        400,
+        context ->
+            Exchanges.refuse(context, 400, "the URL is malformed; write a literal % as %25"));
     served =
         router.getRoutes().stream().map(route -> route.methods() + " " + route.getPath()).toList();
     HttpServer server = await(listen(router));
@@ -120,12 +116,11 @@ final class SiteManager extends VerticleBase {
             case SHOW -> context -> deployment(context, calls, access);
             case FOLLOW -> feeds::follow;
             case CHECK -> context -> preflight(context, calls);
-            case ORDER -> actions::failover;
-            case RUN -> actions::run;
+            case CREATE_FAILOVER -> actions::failover;
             case CANCEL -> actions::cancel;
-            case FORGET -> actions::deleteDryRun;
+            case DELETE_DRY_RUN -> actions::deleteDryRun;
             case TEST -> actions::test;
-            case CLEAR -> actions::deleteTest;
+            case DELETE_TEST -> actions::deleteTest;
             case CORDON -> onboarding::cordon;
             case GROUP -> feeds::group;
             case REPLICAS -> feeds::replicas;
@@ -187,7 +182,7 @@ final class SiteManager extends VerticleBase {
     if (origin.equals("https://" + own) || origin.equals("http://" + own)) {
       context.next();
     } else {
-      refuse(context, 403, "cross-origin requests are not allowed");
+      Exchanges.refuse(context, 403, "cross-origin requests are not allowed");
     }
   }
 
@@ -196,23 +191,23 @@ final class SiteManager extends VerticleBase {
         .of(context.request().getCookie(Sessions.COOKIE))
         .ifPresentOrElse(
             session -> {
-              context.put(SESSION, session);
+              Exchanges.setSession(context, session);
               context.next();
             },
             () ->
-                json(
+                Exchanges.json(
                     context, 401, JsonObject.of("message", "log in first", "reason", "NoSession")));
   }
 
   private void whoAmI(RoutingContext context, UserClient calls) {
-    Session session = session(context);
+    Session session = Exchanges.session(context);
     JsonArray names = new JsonArray();
     calls
         .api(session.token(), HttpMethod.GET, OnboardingRoutes.LIST, null)
         .orRefuse()
         .getJsonArray("items", new JsonArray())
         .forEach(item -> names.add(((JsonObject) item).getString("name")));
-    json(
+    Exchanges.json(
         context,
         200,
         new JsonObject()
@@ -226,10 +221,10 @@ final class SiteManager extends VerticleBase {
 
   /** The deployment, and the actions that this user is allowed to perform. */
   private void deployment(RoutingContext context, UserClient calls, AccessReviews access) {
-    Session session = session(context);
-    String name = name(context, "deployment");
+    Session session = Exchanges.session(context);
+    String name = Exchanges.name(context, "deployment");
     JsonObject deployment = calls.deployment(session.token(), name);
-    json(context, 200, deployment.put("may", access.shown(session, name)));
+    Exchanges.json(context, 200, deployment.put("may", access.shown(session, name)));
   }
 
   /**
@@ -237,76 +232,19 @@ final class SiteManager extends VerticleBase {
    * clusters.
    */
   private void preflight(RoutingContext context, UserClient calls) {
-    Session session = session(context);
-    String name = name(context, "deployment");
+    Session session = Exchanges.session(context);
+    String name = Exchanges.name(context, "deployment");
     String clusters = String.valueOf(calls.deployment(session.token(), name).getValue("clusters"));
     Preflight known = preflights.getIfPresent(name);
     boolean fresh = "true".equals(context.request().getParam("fresh"));
     if (known != null && known.clusters().equals(clusters) && !fresh) {
-      json(context, 200, known.shown(clock.millis()));
+      Exchanges.json(context, 200, known.shown(clock.millis()));
       return;
     }
     String path = "/deployments/" + name + "/preflight";
     JsonObject result = calls.slowApi(session.token(), HttpMethod.GET, path, null).orRefuse();
     Preflight found = new Preflight(clock.millis(), clusters, result);
     preflights.put(name, found);
-    json(context, 200, found.shown(found.at()));
-  }
-
-  static Session session(RoutingContext context) {
-    return Objects.requireNonNull(context.get(SESSION));
-  }
-
-  static String name(RoutingContext context, String parameter) {
-    return validName(parameter, context.pathParam(parameter));
-  }
-
-  /** A query parameter that must be a name. */
-  static String parameter(RoutingContext context, String parameter) {
-    return validName(parameter, context.request().getParam(parameter));
-  }
-
-  private static String validName(String parameter, @Nullable String name) {
-    if (name == null || !name.matches(NAME)) {
-      throw new IllegalArgumentException(
-          parameter + " must consist of at most 253 lowercase letters, digits, - and .");
-    }
-    return name;
-  }
-
-  static JsonObject body(RoutingContext context) {
-    return RequestBodies.read(context);
-  }
-
-  private static void failed(RoutingContext context) {
-    Throwable cause = context.failure();
-    if (context.response().headWritten()) {
-      context.response().reset();
-    } else if (cause instanceof RequestRefused refusal) {
-      refuse(context, refusal.status(), String.valueOf(refusal.getMessage()));
-    } else if (cause instanceof IllegalArgumentException) {
-      refuse(context, 400, String.valueOf(cause.getMessage()));
-    } else if (cause instanceof io.vertx.core.json.DecodeException
-        || cause instanceof ClassCastException) {
-      refuse(context, 400, "the request body is not the expected JSON");
-    } else if (cause != null && !(cause instanceof HttpException)) {
-      LOG.atError().setCause(cause).log("request failed");
-      refuse(context, 500, "internal error; see the Site Manager log for details");
-    } else {
-      refuse(context, Math.max(400, context.statusCode()), "the request was rejected");
-    }
-  }
-
-  static void refuse(RoutingContext context, int status, String message) {
-    json(context, status, new JsonObject().put("message", message));
-  }
-
-  static void json(RoutingContext context, int status, JsonObject body) {
-    context
-        .response()
-        .setStatusCode(status)
-        .putHeader("Content-Type", "application/json")
-        .putHeader("Cache-Control", "no-store")
-        .end(body.encode() + "\n");
+    Exchanges.json(context, 200, found.shown(found.at()));
   }
 }

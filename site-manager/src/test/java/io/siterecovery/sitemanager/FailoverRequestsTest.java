@@ -37,39 +37,6 @@ class FailoverRequestsTest {
   }
 
   @Test
-  void a_run_passes_on_each_plan_and_returns_the_failovers_of_the_other_groups() {
-    String body =
-        """
-        {"target": "dr", "groups": [
-          {"group": "db", "namespace": "shop", "plan": "store"}, {"group": "web", "namespace": "shop"}]}""";
-    JsonObject run = FailoverRequests.run(new JsonObject(body), Optional.empty(), NOW);
-    assertThat(run.encode()).contains("\"plan\":\"store\"");
-    run.getJsonObject("metadata").put("uid", "01234567-89ab-cdef");
-    assertThat(FailoverRequests.created(run).getJsonObject("failovers"))
-        .isEqualTo(JsonObject.of("shop/web", "run-0123456789ab-shop.web-1"));
-  }
-
-  @Test
-  void a_run_forces_only_the_groups_that_ask_for_it_and_refuses_unknown_fields() {
-    String body =
-        """
-        {"target": "dr", "emergency": true, "groups": [
-          {"group": "db", "namespace": "shop", "force": true}, {"group": "web", "namespace": "shop"}]}""";
-    assertThat(
-            FailoverRequests.run(new JsonObject(body), Optional.empty(), NOW).getJsonObject("spec"))
-        .isEqualTo(
-            new JsonObject(
-                """
-                {"targetCluster": "dr", "type": "emergency", "groups": [
-                  {"namespace": "shop", "name": "db", "force": true}, {"namespace": "shop", "name": "web", "force": false}]}"""));
-    assertThatThrownBy(
-            () ->
-                FailoverRequests.run(
-                    new JsonObject(body.replace("emergency", "dryRun")), Optional.empty(), NOW))
-        .hasMessageContaining("dryRun is an unknown field");
-  }
-
-  @Test
   void a_test_failover_records_its_requester() {
     JsonObject test =
         FailoverRequests.test(

@@ -148,15 +148,9 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
   private static Row row(DeploymentRoute route) {
     return switch (route) {
       case SHOW, FOLLOW, CHECK -> new Row("", 200, VIEWERS, true);
-      case ORDER -> new Row(ORDER, 201, MOVERS, false);
-      case RUN ->
-          new Row(
-              "{\"groups\": [{\"group\": \"no-such-group\", \"namespace\": \"none\"}], \"target\": \"dr\"}",
-              200,
-              MOVERS,
-              false);
+      case CREATE_FAILOVER -> new Row(ORDER, 201, MOVERS, false);
       case TEST -> new Row("{\"group\": \"no-such-group\"}", 201, MOVERS, false);
-      case CANCEL, FORGET, CLEAR -> new Row("{}", 404, MOVERS, false);
+      case CANCEL, DELETE_DRY_RUN, DELETE_TEST -> new Row("{}", 404, MOVERS, false);
       case GROUP, REPLICAS, DISKS, AGENTS -> new Row("", 200, VIEWERS, true);
       case TEST_REPORT -> new Row("", 404, VIEWERS, true);
       case READ, REPORT -> new Row("", 404, VIEWERS, true, 403);
