@@ -3,6 +3,7 @@ package io.siterecovery.pgctl.deployment;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.common.OperatorModel;
+import io.siterecovery.common.SiteIds;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.cli.ExitCodes;
 import io.siterecovery.pgctl.cli.UsageError;
@@ -25,8 +26,6 @@ import picocli.CommandLine.Parameters;
       "VMs keep running at the other site. The old cluster can never rejoin."
     })
 final class ReplaceSiteCommand implements Callable<Integer> {
-
-  private static final int SITE_ID_LENGTH = 12;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the deployment.")
   private String name = "";
@@ -108,7 +107,7 @@ final class ReplaceSiteCommand implements Callable<Integer> {
             .valueStream()
             .filter(cluster -> cluster.path("name").asText().equals(replaced))
             .map(cluster -> cluster.path("clusterId").asText())
-            .map(id -> id.substring(0, Math.min(id.length(), SITE_ID_LENGTH)))
+            .map(id -> id.substring(0, Math.min(id.length(), SiteIds.LENGTH)))
             .findFirst()
             .orElse("<id>");
     terminal.success(

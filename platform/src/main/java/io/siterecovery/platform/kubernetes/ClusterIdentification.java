@@ -2,6 +2,7 @@ package io.siterecovery.platform.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.SiteIds;
 import io.siterecovery.platform.ClusterIdentity;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
@@ -16,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Identifies the cluster of a client, and stops its calls if the cluster is not the expected one.
  */
 final class ClusterIdentification {
-
-  private static final int SITE_ID_LENGTH = 12;
 
   private final ApiCalls calls;
   private final TenantCallLimiter limiter;
@@ -35,8 +34,8 @@ final class ClusterIdentification {
    * @param uid of the cluster's kube-system namespace; a shorter text permits any cluster
    */
   void expect(String uid) {
-    if (uid.length() >= SITE_ID_LENGTH) {
-      setSite(uid.substring(0, SITE_ID_LENGTH));
+    if (uid.length() >= SiteIds.LENGTH) {
+      setSite(uid.substring(0, SiteIds.LENGTH));
     }
   }
 
@@ -93,10 +92,10 @@ final class ClusterIdentification {
 
   private static ClusterIdentity identity(JsonNode kubeSystem, Optional<String> user) {
     String uid = kubeSystem.at("/metadata/uid").asText();
-    if (uid.length() < SITE_ID_LENGTH) {
+    if (uid.length() < SiteIds.LENGTH) {
       throw new KubernetesFailure(Reason.OTHER, 0, "kube-system has no UID");
     }
-    return new ClusterIdentity(uid.substring(0, SITE_ID_LENGTH), user);
+    return new ClusterIdentity(uid.substring(0, SiteIds.LENGTH), user);
   }
 
   private static Optional<String> withoutReview(Throwable thrown) {

@@ -1,6 +1,7 @@
 package io.siterecovery.platform.tenants;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.SiteIds;
 import io.siterecovery.model.ProtectionZoneSpec;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +27,6 @@ public record NamespaceAllocation(
     String owner, String since, ClusterNamespaces requested, ClusterNamespaces allocated) {
 
   private static final String ALL = "*";
-  private static final int SITE_ID_LENGTH = 12;
   private static final int MAX_SHOWN = 5;
 
   /**
@@ -241,7 +241,7 @@ public record NamespaceAllocation(
   }
 
   private static String siteId(String uid) {
-    return uid.length() < SITE_ID_LENGTH ? "" : uid.substring(0, SITE_ID_LENGTH);
+    return uid.length() < SiteIds.LENGTH ? "" : uid.substring(0, SiteIds.LENGTH);
   }
 
   private static List<String> texts(JsonNode array, @Nullable String otherwise) {

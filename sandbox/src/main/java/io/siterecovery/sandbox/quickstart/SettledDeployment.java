@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.quickstart;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.SiteIds;
 import io.siterecovery.events.Topics;
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
@@ -45,7 +46,6 @@ public final class SettledDeployment {
 
   private static final int UID_LENGTH = 36;
   private static final int UID_KEPT = 28;
-  private static final int SITE_ID_LENGTH = 12;
 
   /** A record of a site's topic. */
   record SiteRecord(String key, String value, List<Header> headers) {}
@@ -65,7 +65,7 @@ public final class SettledDeployment {
           template.replace(NAME, name).replace(UID_END, String.format(Locale.ROOT, "%08x", number));
       for (var site : kubeSystem.entrySet()) {
         text = text.replace(KUBE_SYSTEM.getOrDefault(site.getKey(), ""), site.getValue());
-        String siteId = site.getValue().substring(0, SITE_ID_LENGTH);
+        String siteId = site.getValue().substring(0, SiteIds.LENGTH);
         text = text.replace(SITE_ID.getOrDefault(site.getKey(), ""), siteId);
       }
       for (var site : kubeconfigs.entrySet()) {
@@ -100,7 +100,7 @@ public final class SettledDeployment {
     for (Role role : Role.values()) {
       String uid = world.apiServer(role.cluster()).kubeSystemUid();
       marks.put(uid, KUBE_SYSTEM.getOrDefault(role, ""));
-      marks.put(uid.substring(0, SITE_ID_LENGTH), SITE_ID.getOrDefault(role, ""));
+      marks.put(uid.substring(0, SiteIds.LENGTH), SITE_ID.getOrDefault(role, ""));
     }
     for (Role role : Role.values()) {
       marks.putAll(uids(world.apiServer(role.cluster()), deployment));
@@ -110,7 +110,7 @@ public final class SettledDeployment {
     }
     for (Role role : List.of(Role.PRIMARY, Role.DR)) {
       String uid = world.apiServer(role.cluster()).kubeSystemUid();
-      String topic = Topics.siteDrbd(uid.substring(0, SITE_ID_LENGTH));
+      String topic = Topics.siteDrbd(uid.substring(0, SiteIds.LENGTH));
       original.listen(role, lastRecords(world.kafka(), topic), deployment, marks);
     }
     return original;

@@ -1,6 +1,7 @@
 package io.siterecovery.sandbox.quickstart;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.SiteIds;
 import io.siterecovery.events.Topics;
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
@@ -37,8 +38,6 @@ public final class TenantFleet implements AutoCloseable {
 
   /** The namespaces on the workload clusters have the names of their deployments. */
   private static final String PREFIX = "tenant-";
-
-  private static final int SITE_ID_LENGTH = 12;
 
   private final CleanupStack cleanup = new CleanupStack();
   private final SettledDeployment original;
@@ -206,7 +205,7 @@ public final class TenantFleet implements AutoCloseable {
   }
 
   private static String topic(KubernetesApiServer site) {
-    return Topics.siteDrbd(site.kubeSystemUid().substring(0, SITE_ID_LENGTH));
+    return Topics.siteDrbd(site.kubeSystemUid().substring(0, SiteIds.LENGTH));
   }
 
   @Override

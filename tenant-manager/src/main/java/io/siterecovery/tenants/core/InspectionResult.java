@@ -1,6 +1,7 @@
 package io.siterecovery.tenants.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.SiteIds;
 import io.siterecovery.events.drbd.ActionSupport;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,10 +51,8 @@ public sealed interface InspectionResult {
       Linstor linstor)
       implements InspectionResult {
 
-    private static final int SITE_ID_LENGTH = 12;
-
     public String siteId() {
-      return uid.substring(0, Math.min(SITE_ID_LENGTH, uid.length()));
+      return uid.substring(0, Math.min(SiteIds.LENGTH, uid.length()));
     }
 
     public Reachable with(List<Agent> agents) {

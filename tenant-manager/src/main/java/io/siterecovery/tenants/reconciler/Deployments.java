@@ -2,6 +2,7 @@ package io.siterecovery.tenants.reconciler;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.common.SiteIds;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ResourceKind;
@@ -41,7 +42,6 @@ public final class Deployments {
   /** Labels the Secret that stores a request. */
   static final String REQUEST_LABEL = ApiGroups.PREFIX + "order";
 
-  private static final int SITE_ID_LENGTH = 12;
   private static final String PREFIX = "dr-";
 
   private final KubernetesApi quorum;
@@ -185,9 +185,9 @@ public final class Deployments {
   }
 
   static Optional<String> siteOf(String uid) {
-    return uid.length() < SITE_ID_LENGTH
+    return uid.length() < SiteIds.LENGTH
         ? Optional.empty()
-        : Optional.of(uid.substring(0, SITE_ID_LENGTH));
+        : Optional.of(uid.substring(0, SiteIds.LENGTH));
   }
 
   /**
