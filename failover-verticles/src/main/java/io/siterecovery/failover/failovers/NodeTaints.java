@@ -142,7 +142,7 @@ public final class NodeTaints {
       Map<String, String> annotations = vm.getMetadata().getAnnotations();
       Optional.ofNullable(annotations == null ? null : annotations.get(ApiGroups.CLAIM))
           .flatMap(FencingToken::parse)
-          .ifPresent(claim -> claims.put(key(vm), claim));
+          .ifPresent(token -> claims.put(key(vm), token));
     }
     List<Instance> joined = new ArrayList<>();
     for (GenericKubernetesResource instance : instances) {

@@ -41,7 +41,8 @@ public final class GroupEffects {
       case GroupEffect.SwitchDisks e -> vms.switchDisks(group, e);
       case GroupEffect.UnpinRevisions e -> vms.unpin(group, e);
       case GroupEffect.Fence e ->
-          fences.fence(e.cluster(), group.namespace(), e.observed(), e.vms(), e.claim().toString());
+          fences.fence(
+              e.cluster(), group.namespace(), e.observed(), e.vms(), e.fencingToken().toString());
       case GroupEffect.Unfence e ->
           fences.unfence(e.cluster(), group.namespace(), e.observed(), e.vms());
       case GroupEffect.MakeCopy e -> objects.makeCopy(group, e);

@@ -132,11 +132,18 @@ final class VmWrites {
     }
     String switchedBack = vm.hasPendingStart() ? e.switchedBack() : "";
     return new PatchVm(
-        e.cluster(), e.name(), vm, e.claim(), e.power(), e.tolerates(), switchedBack, e.means());
+        e.cluster(),
+        e.name(),
+        vm,
+        e.fencingToken(),
+        e.power(),
+        e.tolerates(),
+        switchedBack,
+        e.means());
   }
 
   private static PatchVm with(PatchVm e, VirtualMachineFact observed, Power power) {
-    return new PatchVm(e.cluster(), e.name(), observed, e.claim(), power);
+    return new PatchVm(e.cluster(), e.name(), observed, e.fencingToken(), power);
   }
 
   private Future<?> patchOrQuiesce(GroupId group, PatchVm e) {
@@ -160,7 +167,7 @@ final class VmWrites {
                 group.namespace(),
                 e.name(),
                 e.observed().meta().uid(),
-                e.claim().toString()),
+                e.fencingToken().toString()),
             fallback);
   }
 
@@ -278,7 +285,7 @@ final class VmWrites {
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
     ObjectNode metadata = patch.putObject("metadata");
     metadata.put("resourceVersion", observed.meta().resourceVersion());
-    metadata.putObject("annotations").put(ApiGroups.CLAIM, e.claim().toString());
+    metadata.putObject("annotations").put(ApiGroups.CLAIM, e.fencingToken().toString());
     if (e.means() == Means.START_REQUEST) {
       PowerSwitch.prepareRequest(patch);
     } else {

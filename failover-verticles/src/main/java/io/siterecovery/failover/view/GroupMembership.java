@@ -201,13 +201,13 @@ final class GroupMembership {
         .findFirst();
   }
 
-  private Optional<String> takenBy(FencingToken claim, GroupId group) {
-    if (!claim.deployment().equals(tenant.name())) {
+  private Optional<String> takenBy(FencingToken token, GroupId group) {
+    if (!token.deployment().equals(tenant.name())) {
       return Optional.of("of another deployment");
     }
-    return claim.group().equals(group.ownershipName())
+    return token.group().equals(group.ownershipName())
         ? Optional.empty()
-        : Optional.of(claim.group().replaceFirst("\\.", "/"));
+        : Optional.of(token.group().replaceFirst("\\.", "/"));
   }
 
   private Stream<GroupId> groupsIn(String namespace) {

@@ -36,14 +36,16 @@ record NodeUsers(TenantView view, String deployment) {
                 && nodes.contains(vmi.node())) {
               found.add(
                   new Instance(
-                      Optional.of(vmi.node()), claim(cluster, namespace, name), Optional.empty()));
+                      Optional.of(vmi.node()),
+                      fencingToken(cluster, namespace, name),
+                      Optional.empty()));
             }
           });
     }
     return TaintSafety.affectedGroups(deployment, group, nodes, found, Set.of(), _ -> false);
   }
 
-  private Optional<FencingToken> claim(String cluster, String namespace, String vm) {
+  private Optional<FencingToken> fencingToken(String cluster, String namespace, String vm) {
     return view.get(VirtualMachineFact.class, cluster, ResourceKind.VIRTUAL_MACHINE, namespace, vm)
         .map(fact -> fact.meta().annotations().get(ApiGroups.CLAIM))
         .flatMap(FencingToken::parse);

@@ -158,8 +158,8 @@ public record Observation(
     }
 
     /** Whether every existing VM has this fencing token, and the fence lists every VM with it. */
-    public boolean isFencedWith(FencingToken claim) {
-      return reachable && vms.stream().allMatch(v -> v.isFencedWith(claim));
+    public boolean isFencedWith(FencingToken token) {
+      return reachable && vms.stream().allMatch(v -> v.isFencedWith(token));
     }
 
     /** Whether a running VM has a fencing token of an earlier epoch. */

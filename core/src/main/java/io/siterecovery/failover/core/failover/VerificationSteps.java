@@ -483,7 +483,7 @@ final class VerificationSteps {
    *     expected to become UpToDate (known to be the latest) without a command
    */
   private Verification proofs(Map<String, Long> from, Ownership ownership, boolean waited) {
-    FencingToken claim = ownership.fencingToken(deployment, accepted.group());
-    return new Verification(accepted, observed, claim, from, waited);
+    FencingToken token = ownership.fencingToken(deployment, accepted.group());
+    return new Verification(accepted, observed, token, from, waited);
   }
 }

@@ -126,7 +126,7 @@ public final class TaintSafety {
       }
       instance
           .token()
-          .map(claim -> GroupId.ofOwnership(claim.group()))
+          .map(token -> GroupId.ofOwnership(token.group()))
           .or(instance::member)
           .filter(id -> instance.node().isPresent() || carried.test(id))
           .ifPresent(groups::add);

@@ -237,12 +237,12 @@ class NotRecoveredTest extends FailoverScene {
     assertThat(decide(new Closing(accepted, LATER)).next())
         .as("its mark is from before")
         .isInstanceOf(Closing.class);
-    FencingToken claim = closed.fencingToken("prod", GROUP);
+    FencingToken token = closed.fencingToken("prod", GROUP);
     world.source =
         new Side(
             true,
             List.of(
-                new Vm("vm", true, Power.DOWN, Optional.of(claim), Optional.of(claim)),
+                new Vm("vm", true, Power.DOWN, Optional.of(token), Optional.of(token)),
                 vm("b", Power.DOWN, "")));
     assertThat(decide(new Closing(accepted, LATER)).next()).isInstanceOf(StoppingVms.class);
     Granting granting = new Granting(accepted, CLOSED_AT, Rule.P, LATER);

@@ -241,7 +241,7 @@ class ActiveSiteSelectionTest extends GroupScene {
     assertThat(actions()).isEmpty();
     assertThat(condition(statuses().getFirst(), "Owned").message())
         .contains(TARGET + " was the last active site, but VMs are running only on " + SOURCE);
-    target.claim = Optional.empty();
+    target.fencingToken = Optional.empty();
     assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(SOURCE));
     target.marked(AT_TARGET);
     source.down();

@@ -93,7 +93,7 @@ class AffinityPolicyTest extends GroupScene {
 
   @Test
   void nothing_is_written_to_a_vm_that_is_paused_unclaimed_or_has_to_be_halted() {
-    source.claim = Optional.empty();
+    source.fencingToken = Optional.empty();
     target.up();
     assertThat(updates(SOURCE)).isEmpty();
     assertThat(updates(TARGET)).isEmpty();

@@ -85,8 +85,8 @@ class BootReleaseTest extends GroupScene {
   @Test
   void a_group_that_never_had_an_active_site_may_start_if_the_other_site_is_idle() {
     ownership = Optional.of(Ownership.unclaimed());
-    source.up().claim = Optional.empty();
-    target.claim = Optional.empty();
+    source.up().fencingToken = Optional.empty();
+    target.fencingToken = Optional.empty();
     assertThat(release()).isEqualTo(HELD);
     target.down();
     assertThat(release()).isEqualTo(RELEASED);

@@ -36,7 +36,7 @@ class GroupPolicyTest extends GroupScene {
   void a_vm_that_exists_only_at_the_standby_site_is_left_alone_and_reported() {
     settled();
     source.down().exists = false;
-    target.up().claim = Optional.empty();
+    target.up().fencingToken = Optional.empty();
     target.fencedBy = Optional.empty();
     assertThat(actions()).isEmpty();
     assertThat(condition(statuses().getFirst(), "ValidationFailed").message())
@@ -58,7 +58,7 @@ class GroupPolicyTest extends GroupScene {
   @Test
   void a_vm_that_the_active_site_also_has_or_that_was_ever_managed_is_kept_stopped() {
     settled();
-    target.up().claim = Optional.empty();
+    target.up().fencingToken = Optional.empty();
     target.fencedBy = Optional.empty();
     assertThat(actions()).as("a twin").hasSize(2).allMatch(e -> on(e, TARGET));
     source.exists = false;
@@ -67,7 +67,7 @@ class GroupPolicyTest extends GroupScene {
     source.down();
     target.marked(AT_SOURCE);
     assertThat(actions()).as("under our claim").hasSize(2);
-    target.claim = Optional.empty();
+    target.fencingToken = Optional.empty();
     target.fenced(AT_SOURCE);
     assertThat(only(PatchVm.class).power()).as("fenced before").isEqualTo(Power.STOP);
   }
@@ -76,10 +76,10 @@ class GroupPolicyTest extends GroupScene {
   void a_vm_new_to_the_active_site_is_not_started_while_it_still_runs_elsewhere() {
     settled();
     source.down();
-    target.up().claim = Optional.empty();
+    target.up().fencingToken = Optional.empty();
     target.fencedBy = Optional.empty();
     assertThat(actions()).noneMatch(e -> on(e, SOURCE));
-    source.claim = Optional.empty();
+    source.fencingToken = Optional.empty();
     target.marked(AT_SOURCE).fenced(AT_SOURCE);
     assertThat(actions()).as("it is told to stop").noneMatch(e -> on(e, SOURCE));
     target.known = false;
@@ -179,11 +179,11 @@ class GroupPolicyTest extends GroupScene {
   @Test
   void a_vm_that_was_created_again_on_the_other_site_is_stamped_and_stopped_in_one_write() {
     settled();
-    target.claim = Optional.empty();
+    target.fencingToken = Optional.empty();
     target.vmRuns = true;
     PatchVm patch = only(PatchVm.class);
     assertThat(patch.power()).isEqualTo(Power.STOP);
-    assertThat(patch.claim()).isEqualTo(AT_SOURCE.fencingToken("prod", GROUP));
+    assertThat(patch.fencingToken()).isEqualTo(AT_SOURCE.fencingToken("prod", GROUP));
   }
 
   @Test
@@ -196,7 +196,7 @@ class GroupPolicyTest extends GroupScene {
         .filteredOn(PatchVm.class::isInstance)
         .hasSize(1)
         .allMatch(e -> ((PatchVm) e).power() == Power.AS_IT_IS)
-        .allMatch(e -> ((PatchVm) e).claim().equals(CLOSED.fencingToken("prod", GROUP)));
+        .allMatch(e -> ((PatchVm) e).fencingToken().equals(CLOSED.fencingToken("prod", GROUP)));
   }
 
   @Test
@@ -260,7 +260,7 @@ class GroupPolicyTest extends GroupScene {
     PatchVm start = only(PatchVm.class);
     assertThat(start.power()).isEqualTo(Power.START);
     assertThat(start.cluster()).isEqualTo(TARGET);
-    assertThat(start.claim()).isEqualTo(AT_TARGET.fencingToken("prod", GROUP));
+    assertThat(start.fencingToken()).isEqualTo(AT_TARGET.fencingToken("prod", GROUP));
   }
 
   @Test
@@ -435,7 +435,7 @@ class GroupPolicyTest extends GroupScene {
     assertThat(actions()).isEmpty();
     target.marked(AT_TARGET);
     assertThat(leftBehindAsOrdered()).isEmpty();
-    target.claim = Optional.empty();
+    target.fencingToken = Optional.empty();
     source.down();
     assertThat(leftBehindAsOrdered()).as("it was off").isEmpty();
   }

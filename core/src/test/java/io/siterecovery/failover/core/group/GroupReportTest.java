@@ -47,7 +47,7 @@ class GroupReportTest extends GroupScene {
     assertThat(decision().isInProgress()).as("definitions were not compared yet").isTrue();
     definitions = new SyncResult(Optional.of(TARGET), true, 1, List.of());
     assertThat(decision().isInProgress()).as("all is done").isFalse();
-    source.claim = Optional.empty();
+    source.fencingToken = Optional.empty();
     assertThat(decision().isInProgress()).as("a VM is to be marked").isTrue();
   }
 

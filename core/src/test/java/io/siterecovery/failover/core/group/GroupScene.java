@@ -275,7 +275,7 @@ public abstract class GroupScene {
     @Nullable String pausedBy;
     Instant instanceStarted = NOW;
     @Nullable Instant instanceDeleted;
-    Optional<FencingToken> claim = Optional.empty();
+    Optional<FencingToken> fencingToken = Optional.empty();
     Optional<FencingToken> fencedBy = Optional.empty();
     Optional<Boolean> fenceHolds = Optional.of(true);
     ProtectionGroupStatus status = NO_STATUS;
@@ -305,7 +305,7 @@ public abstract class GroupScene {
     }
 
     World marked(Ownership by) {
-      claim = Optional.of(by.fencingToken("prod", GROUP));
+      fencingToken = Optional.of(by.fencingToken("prod", GROUP));
       return this;
     }
 
@@ -361,7 +361,7 @@ public abstract class GroupScene {
 
     private Member member() {
       Map<String, String> annotations = new HashMap<>(vmAnnotations);
-      claim.ifPresent(c -> annotations.put(ApiGroups.CLAIM, c.toString()));
+      fencingToken.ifPresent(c -> annotations.put(ApiGroups.CLAIM, c.toString()));
       if (!recordedStrategy.isEmpty()) {
         annotations.put(ApiGroups.RUN_STRATEGY, recordedStrategy);
       }

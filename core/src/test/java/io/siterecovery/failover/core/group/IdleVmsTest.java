@@ -43,7 +43,7 @@ class IdleVmsTest extends GroupScene {
     target.copied = true;
     for (boolean exists : List.of(true, false)) {
       ownership = Optional.of(Ownership.unclaimed());
-      source.up().claim = Optional.empty();
+      source.up().fencingToken = Optional.empty();
       source.others = List.of(other(exists));
       target.others = List.of(other(false));
       assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(source.cluster));

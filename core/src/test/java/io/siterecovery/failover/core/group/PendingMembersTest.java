@@ -56,10 +56,10 @@ class PendingMembersTest extends GroupScene {
   void a_token_at_either_site_or_the_fence_shows_that_it_has_joined() {
     source.marked(AT_SOURCE);
     assertThat(pending().vms()).isEmpty();
-    source.claim = Optional.empty();
+    source.fencingToken = Optional.empty();
     target.marked(AT_SOURCE);
     assertThat(pending().vms()).isEmpty();
-    target.fenced(AT_SOURCE).claim = Optional.empty();
+    target.fenced(AT_SOURCE).fencingToken = Optional.empty();
     assertThat(pending().vms()).isEmpty();
   }
 

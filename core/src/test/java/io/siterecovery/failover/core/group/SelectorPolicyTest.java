@@ -32,7 +32,7 @@ class SelectorPolicyTest extends NetworkScene {
   private int room = 1;
 
   SelectorPolicyTest() {
-    source.claim = Optional.empty();
+    source.fencingToken = Optional.empty();
     target.exists = false;
     label("web");
   }

@@ -80,12 +80,12 @@ class OwnershipTest {
 
   @Test
   void fencing_tokens_compare_by_epoch_and_then_by_term() {
-    FencingToken claim = FencingToken.of("prod", GROUP, 4, 2);
-    assertThat(FencingToken.of("prod", GROUP, 5, 1).isHigherThan(claim)).isTrue();
-    assertThat(FencingToken.of("prod", GROUP, 4, 3).isHigherThan(claim)).isTrue();
-    assertThat(claim.isHigherThan(claim)).isFalse();
-    assertThat(FencingToken.parse(claim.toString())).contains(claim);
-    assertThat(claim.toString()).isEqualTo("prod/production.web-tier/4/2");
+    FencingToken token = FencingToken.of("prod", GROUP, 4, 2);
+    assertThat(FencingToken.of("prod", GROUP, 5, 1).isHigherThan(token)).isTrue();
+    assertThat(FencingToken.of("prod", GROUP, 4, 3).isHigherThan(token)).isTrue();
+    assertThat(token.isHigherThan(token)).isFalse();
+    assertThat(FencingToken.parse(token.toString())).contains(token);
+    assertThat(token.toString()).isEqualTo("prod/production.web-tier/4/2");
   }
 
   @Test

@@ -120,9 +120,10 @@ class TaintSafetyTest {
   @Test
   void a_pending_instance_counts_for_each_node_it_may_run_on() {
     Instance ours =
-        new Instance(Optional.empty(), claim("prod/production.database/3/1"), Optional.empty());
+        new Instance(
+            Optional.empty(), fencingToken("prod/production.database/3/1"), Optional.empty());
     Instance theirs =
-        new Instance(Optional.empty(), claim("staging/default.x/3/1"), Optional.empty());
+        new Instance(Optional.empty(), fencingToken("staging/default.x/3/1"), Optional.empty());
     assertThat(bystanders(Set.of(NEIGHBOUR), ours)).isEqualTo(of(NEIGHBOUR));
     assertThat(bystanders(Set.of(), ours)).isEqualTo(AffectedGroups.NONE);
     assertThat(bystanders(Set.of(), theirs)).isEqualTo(new AffectedGroups(Set.of(), 1));
@@ -133,7 +134,8 @@ class TaintSafetyTest {
     Instance made = new Instance(Optional.of("n2"), Optional.empty(), Optional.of(NEIGHBOUR));
     assertThat(bystanders(Set.of(), made)).isEqualTo(of(NEIGHBOUR));
     Instance theirs =
-        new Instance(Optional.of("n2"), claim("staging/default.x/3/1"), Optional.of(NEIGHBOUR));
+        new Instance(
+            Optional.of("n2"), fencingToken("staging/default.x/3/1"), Optional.of(NEIGHBOUR));
     assertThat(bystanders(Set.of(), theirs)).isEqualTo(new AffectedGroups(Set.of(), 1));
   }
 
@@ -282,10 +284,10 @@ class TaintSafetyTest {
   }
 
   private static Instance instance(String node, String claim) {
-    return new Instance(Optional.of(node), claim(claim), Optional.empty());
+    return new Instance(Optional.of(node), fencingToken(claim), Optional.empty());
   }
 
-  private static Optional<FencingToken> claim(String text) {
+  private static Optional<FencingToken> fencingToken(String text) {
     return FencingToken.parse(text);
   }
 

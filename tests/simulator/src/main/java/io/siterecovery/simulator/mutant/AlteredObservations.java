@@ -46,7 +46,7 @@ final class AlteredObservations {
   }
 
   /** The group's fencing token for this ownership; empty if no VM carries one. */
-  static Optional<FencingToken> claim(Observation o, Ownership is) {
+  static Optional<FencingToken> fencingToken(Observation o, Ownership is) {
     // An observation names the group only in the fencing tokens of its VMs.
     return o.source().vms().stream()
         .flatMap(v -> v.token().stream())
@@ -55,7 +55,7 @@ final class AlteredObservations {
   }
 
   /** The source is reachable and its VMs are stopped, under the fencing token if one is given. */
-  static Observation stopped(Observation o, Optional<FencingToken> claim) {
+  static Observation stopped(Observation o, Optional<FencingToken> token) {
     List<Vm> vms =
         o.source().vms().stream()
             .map(
@@ -64,18 +64,18 @@ final class AlteredObservations {
                         v.name(),
                         v.exists(),
                         Power.DOWN,
-                        claim.or(v::token),
-                        claim.or(v::fencedBy)))
+                        token.or(v::token),
+                        token.or(v::fencedBy)))
             .toList();
     return with(o, Observation::source, new Side(true, vms));
   }
 
   /** The source's VMs are kept stopped under a fencing token. */
-  static Observation held(Observation o, FencingToken claim) {
+  static Observation held(Observation o, FencingToken token) {
     List<Vm> vms =
         o.source().vms().stream()
-            .map(v -> with(v, Vm::token, Optional.of(claim)))
-            .map(v -> with(v, Vm::fencedBy, Optional.of(claim)))
+            .map(v -> with(v, Vm::token, Optional.of(token)))
+            .map(v -> with(v, Vm::fencedBy, Optional.of(token)))
             .toList();
     return with(o, Observation::source, with(o.source(), Side::vms, vms));
   }

@@ -138,12 +138,12 @@ final class EmergencyMutants {
           || observed.ownership().isEmpty()) {
         return super.step(state, observed, deployment);
       }
-      FencingToken claim =
+      FencingToken token =
           observed.ownership().get().ownership().fencingToken(deployment, state.accepted().group());
       return super.step(
           state,
           AlteredObservations.nothingLeft(
-              AlteredObservations.stopped(observed, Optional.of(claim))),
+              AlteredObservations.stopped(observed, Optional.of(token))),
           deployment);
     }
   }

@@ -1,7 +1,7 @@
 package io.siterecovery.simulator.mutant;
 
 import static io.siterecovery.simulator.mutant.AlteredDecisions.decision;
-import static io.siterecovery.simulator.mutant.AlteredObservations.claim;
+import static io.siterecovery.simulator.mutant.AlteredObservations.fencingToken;
 import static io.siterecovery.simulator.mutant.AlteredObservations.held;
 import static io.siterecovery.simulator.mutant.RecordCopy.with;
 
@@ -92,8 +92,8 @@ final class FailoverMutants {
   /** Reports the fence as in place and all VMs as held stopped once a GroupOwnership exists. */
   private static Observation heldAtOnce(Observation o) {
     return o.ownership()
-        .map(current -> claim(o, current.ownership()).orElse(new FencingToken("", "", 0, 0)))
-        .map(claim -> with(held(o, claim), Observation::fence, Fence.HOLDS))
+        .map(current -> fencingToken(o, current.ownership()).orElse(new FencingToken("", "", 0, 0)))
+        .map(token -> with(held(o, token), Observation::fence, Fence.HOLDS))
         .orElse(o);
   }
 

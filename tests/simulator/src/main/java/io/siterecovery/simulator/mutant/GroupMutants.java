@@ -208,14 +208,14 @@ final class GroupMutants {
 
   /** Starts all VMs of a site that are halted, or stops all others. */
   private static List<GroupEffect> switched(GroupObservation observed, Site site, Power power) {
-    FencingToken claim =
+    FencingToken token =
         ownership(observed).orElseThrow().fencingToken(observed.deployment(), observed.group());
     List<GroupEffect> patches = new ArrayList<>();
     for (Member member : site.members()) {
       member
           .vm()
           .filter(vm -> vm.halted() == (power == Power.START))
-          .map(vm -> new PatchVm(site.cluster(), member.name(), vm, claim, power))
+          .map(vm -> new PatchVm(site.cluster(), member.name(), vm, token, power))
           .ifPresent(patches::add);
     }
     return patches;
@@ -249,8 +249,8 @@ final class GroupMutants {
 
   private static String key(GroupEffect action) {
     return switch (action) {
-      case PatchVm p -> "vm" + p.cluster() + p.name() + p.power() + p.claim();
-      case GroupEffect.Fence f -> "fence" + f.cluster() + f.vms() + f.claim();
+      case PatchVm p -> "vm" + p.cluster() + p.name() + p.power() + p.fencingToken();
+      case GroupEffect.Fence f -> "fence" + f.cluster() + f.vms() + f.fencingToken();
       case GroupEffect.Unfence f -> "unfence" + f.cluster() + f.vms() + f.observed().claims();
       case GroupEffect.CreateOwnership c -> c.toString() + c.hashCode();
       case GroupEffect.WriteOwnership w -> "own" + w.observed().resourceVersion() + w.next();

@@ -1,6 +1,6 @@
 package io.siterecovery.simulator.mutant;
 
-import static io.siterecovery.simulator.mutant.AlteredObservations.claim;
+import static io.siterecovery.simulator.mutant.AlteredObservations.fencingToken;
 import static io.siterecovery.simulator.mutant.AlteredObservations.nothingLeft;
 import static io.siterecovery.simulator.mutant.AlteredObservations.replication;
 import static io.siterecovery.simulator.mutant.AlteredObservations.states;
@@ -70,8 +70,8 @@ final class VerificationMutants {
     if (o.source().reachable()) {
       return o;
     }
-    Optional<FencingToken> claim = o.ownership().flatMap(own -> claim(o, own.ownership()));
-    return with(nothingLeft(withoutVolumes(stopped(o, claim))), Observation::fence, Fence.HOLDS);
+    Optional<FencingToken> token = o.ownership().flatMap(own -> fencingToken(o, own.ownership()));
+    return with(nothingLeft(withoutVolumes(stopped(o, token))), Observation::fence, Fence.HOLDS);
   }
 
   /** Drops the reports of unreachable agents, and volumes left with no report at a site. */

@@ -167,14 +167,14 @@ final class WriteRules {
   }
 
   /** Whether this VM was the last one in the group to carry this fencing token. */
-  private boolean isForgotten(Group group, Change change, FencingToken claim) {
+  private boolean isForgotten(Group group, Change change, FencingToken token) {
     Stream<Stored> marked =
         group.machines().stream()
             .flatMap(
                 m -> world.servers().flatMap(s -> s.get(VM, m.namespace(), m.name()).stream()));
     return Stream.concat(marked, Stream.ofNullable(change.before()))
         .flatMap(vm -> FencingToken.parse(vm.annotation(ApiGroups.CLAIM)).stream())
-        .allMatch(claim::isHigherThan);
+        .allMatch(token::isHigherThan);
   }
 
   /** VMs are started only at the active site, or at a source that fencing has not reached yet. */
@@ -275,9 +275,9 @@ final class WriteRules {
     }
   }
 
-  private boolean heldUnder(Group group, FencingToken claim, String site) {
+  private boolean heldUnder(Group group, FencingToken token, String site) {
     Map<Long, Owner> known = holders.getOrDefault(group, Map.of());
-    Owner then = known.get(claim.epoch());
+    Owner then = known.get(token.epoch());
     return then == null || then.isAt(new ClusterId(site));
   }
 

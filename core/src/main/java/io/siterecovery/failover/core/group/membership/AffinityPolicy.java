@@ -48,7 +48,7 @@ public final class AffinityPolicy {
     for (Member member : site.get().members()) {
       // A VM that has to be halted must not lose that write to a conflict with this one.
       boolean mayRun = isActive && site.get().fencedBy(member.name()).isEmpty();
-      if (member.claim().filter(ours::sameGroup).isEmpty()
+      if (member.fencingToken().filter(ours::sameGroup).isEmpty()
           || !(mayRun || member.halted())
           || isBusy(member)) {
         continue;

@@ -287,7 +287,8 @@ public final class MemberRemoval {
       }
     }
     if (!unfenced.isEmpty()) {
-      effects.add(new GroupEffect.Fence(other.cluster(), other.fence(), unfenced, claim(observed)));
+      effects.add(
+          new GroupEffect.Fence(other.cluster(), other.fence(), unfenced, fencingToken(observed)));
     }
     return effects;
   }
@@ -297,9 +298,14 @@ public final class MemberRemoval {
    * before the failover has no newer token there, and may keep running where it is.
    */
   private static Optional<FencingToken> tokenBeforeFailover(RemovedVm leaver, Observed observed) {
-    FencingToken ours = claim(observed);
+    FencingToken ours = fencingToken(observed);
     long epoch =
-        leaver.atActive().claim().filter(ours::sameGroup).map(FencingToken::epoch).orElse(0L);
+        leaver
+            .atActive()
+            .fencingToken()
+            .filter(ours::sameGroup)
+            .map(FencingToken::epoch)
+            .orElse(0L);
     if (leaver.atStandby().vm().isEmpty()
         || observed.removedNotRecovered().contains(leaver.name())) {
       return Optional.empty();
@@ -308,7 +314,7 @@ public final class MemberRemoval {
     // epoch.
     FencingToken assumed =
         new FencingToken(ours.deployment(), ours.group(), ours.epoch() - 1, ours.term());
-    return Optional.of(leaver.atStandby().claim().orElse(assumed))
+    return Optional.of(leaver.atStandby().fencingToken().orElse(assumed))
         .filter(there -> ours.sameGroup(there) && there.epoch() > 0 && there.epoch() < epoch);
   }
 
@@ -391,11 +397,11 @@ public final class MemberRemoval {
   }
 
   private static Optional<VirtualMachineFact> ours(Member member, Observed observed) {
-    FencingToken ours = claim(observed);
-    return member.vm().filter(vm -> member.claim().filter(ours::sameGroup).isPresent());
+    FencingToken ours = fencingToken(observed);
+    return member.vm().filter(vm -> member.fencingToken().filter(ours::sameGroup).isPresent());
   }
 
-  private static FencingToken claim(Observed observed) {
+  private static FencingToken fencingToken(Observed observed) {
     GroupObservation group = observed.group();
     return group
         .ownership()

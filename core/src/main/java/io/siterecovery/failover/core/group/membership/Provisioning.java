@@ -40,7 +40,7 @@ public record Provisioning(String namespace) {
     Map<String, Wait> waiting = new TreeMap<>();
     for (Site site : sites) {
       for (Member member : site.members()) {
-        if (member.claim().isEmpty() && isNew(member, site, sites)) {
+        if (member.fencingToken().isEmpty() && isNew(member, site, sites)) {
           waitOf(site, member).ifPresent(wait -> waiting.put(member.name(), wait));
         }
       }

@@ -202,7 +202,7 @@ public record SelectorPolicy(
             .filter(
                 meta ->
                     !meta.annotations().containsKey(ApiGroups.COPY_OF)
-                        || member.claim().isPresent())
+                        || member.fencingToken().isPresent())
             .isPresent();
   }
 

@@ -47,7 +47,7 @@ public sealed interface GroupEffect {
    * Sets a VM's fencing token and power state in a single write, which fails if the VM has changed
    * since it was observed.
    *
-   * @param claim the new fencing token; never lower than the current one
+   * @param fencingToken the new one; never lower than the current one
    * @param tolerates taint keys that the VM must tolerate when it starts
    * @param switchedBack value of the conflict counter annotation; empty unless another tool changed
    *     the power state
@@ -56,7 +56,7 @@ public sealed interface GroupEffect {
       ClusterId cluster,
       String name,
       VirtualMachineFact observed,
-      FencingToken claim,
+      FencingToken fencingToken,
       Power power,
       Set<String> tolerates,
       String switchedBack,
@@ -67,9 +67,9 @@ public sealed interface GroupEffect {
         ClusterId cluster,
         String name,
         VirtualMachineFact observed,
-        FencingToken claim,
+        FencingToken fencingToken,
         Power power) {
-      this(cluster, name, observed, claim, power, Set.of(), "", Means.SPEC);
+      this(cluster, name, observed, fencingToken, power, Set.of(), "", Means.SPEC);
     }
 
     /** Whether the write halts the VM. */
@@ -81,7 +81,8 @@ public sealed interface GroupEffect {
     }
 
     public PatchVm by(Means other) {
-      return new PatchVm(cluster, name, observed, claim, power, tolerates, switchedBack, other);
+      return new PatchVm(
+          cluster, name, observed, fencingToken, power, tolerates, switchedBack, other);
     }
   }
 
@@ -140,7 +141,8 @@ public sealed interface GroupEffect {
       implements GroupEffect {}
 
   /** Adds VMs to the fence of a cluster, so that they cannot be started there. */
-  record Fence(ClusterId cluster, Optional<FenceFact> observed, Set<String> vms, FencingToken claim)
+  record Fence(
+      ClusterId cluster, Optional<FenceFact> observed, Set<String> vms, FencingToken fencingToken)
       implements GroupEffect {}
 
   /** Removes VMs from the fence at the active site. */

@@ -456,9 +456,9 @@ public record GroupObservation(
     FencingToken ours = current.fencingToken(deployment, group);
     for (Site site : sites) {
       for (Member member : site.members()) {
-        FencingToken claim = member.claim().orElse(null);
-        if (claim != null && claim.sameGroup(ours) && claim.isHigherThan(ours)) {
-          return Optional.of(member.name() + " has fencing token " + claim);
+        FencingToken token = member.fencingToken().orElse(null);
+        if (token != null && token.sameGroup(ours) && token.isHigherThan(ours)) {
+          return Optional.of(member.name() + " has fencing token " + token);
         }
       }
     }

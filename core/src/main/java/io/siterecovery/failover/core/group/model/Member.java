@@ -204,7 +204,7 @@ public record Member(
     return Stream.concat(status.stream(), reason.stream()).collect(Collectors.joining(": "));
   }
 
-  public Optional<FencingToken> claim() {
+  public Optional<FencingToken> fencingToken() {
     return vm.map(v -> v.meta().annotations().get(ApiGroups.CLAIM)).flatMap(FencingToken::parse);
   }
 

@@ -38,9 +38,9 @@ public final class MisplacedMembers {
    * applies to VMs added after the ownership transfer, which did not verify that they are stopped.
    * Until that is verified, the VM gets no fencing token here and is not started.
    */
-  public boolean isUpElsewhere(Site here, Member member, FencingToken claim) {
-    boolean isNew = member.claim().filter(claim::sameGroup).isEmpty();
-    boolean isBack = !isNew && missedOwnershipTransfer(member, claim);
+  public boolean isUpElsewhere(Site here, Member member, FencingToken token) {
+    boolean isNew = member.fencingToken().filter(token::sameGroup).isEmpty();
+    boolean isBack = !isNew && missedOwnershipTransfer(member, token);
     return observed.sites().stream()
         .filter(site -> !site.cluster().equals(here.cluster()))
         .anyMatch(
@@ -54,9 +54,9 @@ public final class MisplacedMembers {
    * Whether the VM was not a member at the ownership transfer, and so still has a token from an
    * earlier epoch. All other VMs get the new token before the failover releases its lock.
    */
-  private boolean missedOwnershipTransfer(Member member, FencingToken claim) {
+  private boolean missedOwnershipTransfer(Member member, FencingToken token) {
     boolean operating = observed.ownership().flatMap(o -> o.ownership().lock()).isPresent();
-    return !operating && member.claim().filter(c -> c.epoch() < claim.epoch()).isPresent();
+    return !operating && member.fencingToken().filter(c -> c.epoch() < token.epoch()).isPresent();
   }
 
   /**
@@ -68,7 +68,7 @@ public final class MisplacedMembers {
     if (here.isEmpty() || observed.sites().stream().allMatch(Site::known)) {
       return Set.of();
     }
-    FencingToken claim =
+    FencingToken token =
         observed
             .ownership()
             .orElseThrow()
@@ -76,9 +76,9 @@ public final class MisplacedMembers {
             .fencingToken(observed.deployment(), observed.group());
     return here.get().members().stream()
         .filter(member -> member.vm().isPresent() && member.takenBy().isEmpty())
-        .filter(member -> member.claim().filter(claim::equals).isEmpty())
+        .filter(member -> member.fencingToken().filter(token::equals).isEmpty())
         .filter(member -> member.power() == Power.DOWN)
-        .filter(member -> isUpElsewhere(here.get(), member, claim))
+        .filter(member -> isUpElsewhere(here.get(), member, token))
         .map(Member::name)
         .collect(Collectors.toSet());
   }
@@ -108,7 +108,7 @@ public final class MisplacedMembers {
             .vm()
             .filter(vm -> !vm.meta().annotations().containsKey(ApiGroups.COPY_OF))
             .isPresent()
-        && member.claim().isEmpty()
+        && member.fencingToken().isEmpty()
         && site.fencedBy(member.name()).isEmpty();
   }
 

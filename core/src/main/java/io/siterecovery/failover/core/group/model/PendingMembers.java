@@ -132,8 +132,8 @@ public record PendingMembers(
     }
 
     private boolean hasToken() {
-      return vm().claim().filter(token::sameGroup).isPresent()
-          || namesake().claim().filter(token::sameGroup).isPresent();
+      return vm().fencingToken().filter(token::sameGroup).isPresent()
+          || namesake().fencingToken().filter(token::sameGroup).isPresent();
     }
 
     private boolean isNamesakeHeld() {

@@ -52,7 +52,10 @@ public final class PowerSwitch {
             .map(vm -> vm.meta().annotations().get(Restores.HOLD))
             .filter(
                 epoch ->
-                    member.claim().filter(t -> epoch.equals(Long.toString(t.epoch()))).isPresent())
+                    member
+                        .fencingToken()
+                        .filter(t -> epoch.equals(Long.toString(t.epoch())))
+                        .isPresent())
             .isPresent();
   }
 

@@ -203,7 +203,7 @@ public final class ActiveSiteSelection {
   private static long latestEpoch(GroupObservation observed, Site site) {
     FencingToken ours = FencingToken.of(observed.deployment(), observed.group(), 0, 0);
     return site.members().stream()
-        .map(Member::claim)
+        .map(Member::fencingToken)
         .flatMap(Optional::stream)
         .filter(ours::sameGroup)
         .mapToLong(FencingToken::epoch)

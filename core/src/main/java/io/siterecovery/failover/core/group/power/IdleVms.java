@@ -140,7 +140,7 @@ public record IdleVms(GroupObservation observed) {
                         p.cluster(),
                         p.name(),
                         p.observed(),
-                        p.claim(),
+                        p.fencingToken(),
                         p.power(),
                         p.tolerates(),
                         switchedBack(member),
@@ -167,7 +167,7 @@ public record IdleVms(GroupObservation observed) {
    */
   public boolean neverRan(Site site, Member member) {
     return PowerSwitch.isOff(member)
-        && claim(member).isEmpty()
+        && fencingToken(member).isEmpty()
         && ownership().lock().isEmpty()
         && counterparts(site, member)
             .filter(twin -> twin.vm().isPresent())
@@ -181,7 +181,7 @@ public record IdleVms(GroupObservation observed) {
    * was fenced or later.
    */
   private boolean isStoppedByOwner(Site site, Member member) {
-    Optional<FencingToken> own = claim(member);
+    Optional<FencingToken> own = fencingToken(member);
     if (own.isEmpty()) {
       return true;
     }
@@ -275,13 +275,13 @@ public record IdleVms(GroupObservation observed) {
     return site.member(member.name());
   }
 
-  private Optional<FencingToken> claim(Member member) {
+  private Optional<FencingToken> fencingToken(Member member) {
     FencingToken ours = ownership().fencingToken(observed.deployment(), observed.group());
-    return member.claim().filter(ours::sameGroup);
+    return member.fencingToken().filter(ours::sameGroup);
   }
 
   private long epoch(Member member) {
-    return claim(member).map(FencingToken::epoch).orElse(0L);
+    return fencingToken(member).map(FencingToken::epoch).orElse(0L);
   }
 
   private Ownership ownership() {

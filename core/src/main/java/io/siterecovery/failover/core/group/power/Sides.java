@@ -50,7 +50,7 @@ public record Sides(GroupObservation observed) {
                         m.name(),
                         m.vm().isPresent(),
                         misplaced.includes(site, m) ? Power.DOWN : m.effectivePower(site),
-                        m.claim(),
+                        m.fencingToken(),
                         site.fencedBy(m.name()),
                         waiting.shown(m.name()),
                         Optional.ofNullable(timeouts.get(m.name())),

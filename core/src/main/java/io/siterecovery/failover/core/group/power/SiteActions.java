@@ -62,18 +62,18 @@ final class SiteActions {
   }
 
   List<GroupEffect> of(Site site, PowerAction desired, Ownership ownership) {
-    FencingToken claim = ownership.fencingToken(observed.deployment(), observed.group());
+    FencingToken token = ownership.fencingToken(observed.deployment(), observed.group());
     List<GroupEffect> power =
         switch (desired) {
-          case RUN -> run(withoutUnverified(site, ownership), ownership, claim);
+          case RUN -> run(withoutUnverified(site, ownership), ownership, token);
           case STOP ->
               stop(
                   withoutUnverified(site, ownership),
-                  claim,
+                  token,
                   ownership.owner() instanceof Owner.Moving);
-          case HOLD -> hold(site, claim);
-          case CLOSE -> close(site, claim);
-          case YIELD -> stop(site, claim, true);
+          case HOLD -> hold(site, token);
+          case CLOSE -> close(site, token);
+          case YIELD -> stop(site, token, true);
           case LEAVE -> List.of();
         };
     // A second write to a VM would conflict with the one that starts or stops it.
@@ -93,19 +93,19 @@ final class SiteActions {
   }
 
   /** A VM that is to start from a snapshot stays fenced until it has the restored disks. */
-  private List<GroupEffect> run(Site site, Ownership ownership, FencingToken claim) {
+  private List<GroupEffect> run(Site site, Ownership ownership, FencingToken token) {
     List<SwitchDisks> switches = SnapshotDisks.toSwitch(site, ownership);
     if (switches.isEmpty()) {
-      return run(site, claim);
+      return run(site, token);
     }
     Set<String> waiting = switches.stream().map(SwitchDisks::name).collect(toSet());
     List<GroupEffect> effects = new ArrayList<>(switches);
-    effects.addAll(run(site.with(m -> !waiting.contains(m.name())), claim));
+    effects.addAll(run(site.with(m -> !waiting.contains(m.name())), token));
     return effects;
   }
 
   /** Unfences the VMs first, and starts them only once the updated fence has been observed. */
-  private List<GroupEffect> run(Site site, FencingToken claim) {
+  private List<GroupEffect> run(Site site, FencingToken token) {
     Set<String> listed = names(site, m -> site.fencedBy(m.name()).isPresent());
     if (!listed.isEmpty()) {
       FenceFact fence = site.fence().orElseThrow();
@@ -115,24 +115,24 @@ final class SiteActions {
     WaitingVms waiting = waiting(site, PowerAction.RUN);
     for (Member member : ours(site)) {
       VirtualMachineFact vm = member.vm().orElseThrow();
-      if (misplaced.isUpElsewhere(site, member, claim)) {
+      if (misplaced.isUpElsewhere(site, member, token)) {
         continue;
       }
       if (idle.includes(site, member)) {
         idle.toRecordHere(site, member)
-            .ifPresent(power -> effects.add(patch(site, member, claim, power)));
+            .ifPresent(power -> effects.add(patch(site, member, token, power)));
       } else if (PowerSwitch.isOff(member)
           && !vm.meta().deleting()
           && vm.lockedBy() == null
           // A failover that has taken the group, or has rolled it back, starts all VMs.
-          && !(PowerSwitch.isHeldForRestore(member) && hasEpoch(member, claim))
+          && !(PowerSwitch.isHeldForRestore(member) && hasEpoch(member, token))
           && !waiting.has(member)) {
         effects.add(
             new PatchVm(
                 site.cluster(),
                 member.name(),
                 vm,
-                claim,
+                token,
                 Power.START,
                 observed.taints().toTolerateAt(site.cluster()),
                 idle.switchedBack(member),
@@ -141,30 +141,30 @@ final class SiteActions {
           || (!PowerSwitch.isOff(member)
               && !PowerSwitch.awaitsStart(member)
               && idle.toRecordHere(site, member).isPresent())) {
-        effects.add(patch(site, member, claim, Power.AS_BEFORE));
-      } else if (!isUnder(member, claim)) {
+        effects.add(patch(site, member, token, Power.AS_BEFORE));
+      } else if (!isUnder(member, token)) {
         // Also needed after a rollback: the new token makes a delayed stop from an older
         // epoch fail.
-        effects.add(patch(site, member, claim, idle.toRenew(site, member)));
+        effects.add(patch(site, member, token, idle.toRenew(site, member)));
       }
     }
     return effects;
   }
 
-  private List<GroupEffect> stop(Site site, FencingToken claim, boolean closed) {
+  private List<GroupEffect> stop(Site site, FencingToken token, boolean closed) {
     WaitingVms waiting = waiting(site, PowerAction.STOP);
     if (!closed) {
-      return halt(site.with(m -> !idle.isLeftAlone(m)), claim, waiting).stream()
+      return halt(site.with(m -> !idle.isLeftAlone(m)), token, waiting).stream()
           .map(idle::noting)
           .toList();
     }
     List<GroupEffect> stops =
-        halt(site, claim, waiting).stream()
+        halt(site, token, waiting).stream()
             .filter(effect -> effect instanceof PatchVm p && p.halts())
             .map(stop -> quiesced(site, (PatchVm) stop))
             .toList();
     Set<String> stopped = stops.stream().map(e -> ((PatchVm) e).name()).collect(toSet());
-    List<GroupEffect> effects = new ArrayList<>(close(site, claim));
+    List<GroupEffect> effects = new ArrayList<>(close(site, token));
     effects.removeIf(e -> e instanceof PatchVm p && stopped.contains(p.name()));
     effects.addAll(stops);
     return effects;
@@ -186,21 +186,21 @@ final class SiteActions {
         .orElse(stop);
   }
 
-  private List<GroupEffect> hold(Site site, FencingToken claim) {
+  private List<GroupEffect> hold(Site site, FencingToken token) {
     List<GroupEffect> effects = new ArrayList<>();
     Set<String> unlisted =
         names(
             site,
-            m -> site.fencedBy(m.name()).filter(fence -> !missedFencing(fence, claim)).isEmpty());
+            m -> site.fencedBy(m.name()).filter(fence -> !missedFencing(fence, token)).isEmpty());
     if (!unlisted.isEmpty()) {
-      effects.add(new Fence(site.cluster(), site.fence(), unlisted, claim));
+      effects.add(new Fence(site.cluster(), site.fence(), unlisted, token));
     }
-    effects.addAll(halt(site, claim, WaitingVms.NONE));
+    effects.addAll(halt(site, token, WaitingVms.NONE));
     for (Member member : ours(site)) {
       VirtualMachineFact vm = member.vm().orElseThrow();
       idle.toRecordElsewhere(site, member)
-          .filter(_ -> vm.halted() && marked(member, claim))
-          .map(power -> patch(site, member, claim, power))
+          .filter(_ -> vm.halted() && marked(member, token))
+          .map(power -> patch(site, member, token, power))
           .ifPresent(effects::add);
     }
     return effects;
@@ -209,30 +209,30 @@ final class SiteActions {
   /**
    * Fences the source and renews each VM's token, so that writes decided in an older epoch fail.
    */
-  private List<GroupEffect> close(Site site, FencingToken claim) {
+  private List<GroupEffect> close(Site site, FencingToken token) {
     List<GroupEffect> effects = new ArrayList<>();
     Set<String> unlisted =
-        names(site, m -> !site.fencedBy(m.name()).filter(claim::equals).isPresent());
+        names(site, m -> !site.fencedBy(m.name()).filter(token::equals).isPresent());
     if (!unlisted.isEmpty()) {
-      effects.add(new Fence(site.cluster(), site.fence(), unlisted, claim));
+      effects.add(new Fence(site.cluster(), site.fence(), unlisted, token));
     }
     for (Member member : ours(site)) {
-      if (!isUnder(member, claim)) {
-        effects.add(patch(site, member, claim, Power.AS_IT_IS));
+      if (!isUnder(member, token)) {
+        effects.add(patch(site, member, token, Power.AS_IT_IS));
       }
     }
     return effects;
   }
 
-  private List<GroupEffect> halt(Site site, FencingToken claim, WaitingVms waiting) {
+  private List<GroupEffect> halt(Site site, FencingToken token, WaitingVms waiting) {
     List<GroupEffect> effects = new ArrayList<>();
     for (Member member : ours(site)) {
       VirtualMachineFact vm = member.vm().orElseThrow();
       if ((!vm.halted() || vm.hasPendingStart()) && !waiting.has(member)) {
-        effects.add(patch(site, member, claim, idle.toStop(member)));
-      } else if (!marked(member, claim)
-          || member.claim().filter(c -> missedFencing(c, claim)).isPresent()) {
-        effects.add(patch(site, member, claim, idle.toRenew(site, member)));
+        effects.add(patch(site, member, token, idle.toStop(member)));
+      } else if (!marked(member, token)
+          || member.fencingToken().filter(c -> missedFencing(c, token)).isPresent()) {
+        effects.add(patch(site, member, token, idle.toRenew(site, member)));
       }
     }
     return effects;
@@ -290,21 +290,21 @@ final class SiteActions {
     return off;
   }
 
-  private static PatchVm patch(Site site, Member member, FencingToken claim, Power power) {
+  private static PatchVm patch(Site site, Member member, FencingToken token, Power power) {
     VirtualMachineFact vm = member.vm().orElseThrow();
-    return new PatchVm(site.cluster(), member.name(), vm, claim, power);
+    return new PatchVm(site.cluster(), member.name(), vm, token, power);
   }
 
-  private static boolean isUnder(Member member, FencingToken claim) {
-    return member.claim().filter(claim::equals).isPresent();
+  private static boolean isUnder(Member member, FencingToken token) {
+    return member.fencingToken().filter(token::equals).isPresent();
   }
 
-  private static boolean hasEpoch(Member member, FencingToken claim) {
-    return member.claim().filter(own -> own.epoch() == claim.epoch()).isPresent();
+  private static boolean hasEpoch(Member member, FencingToken token) {
+    return member.fencingToken().filter(own -> own.epoch() == token.epoch()).isPresent();
   }
 
-  private static boolean marked(Member member, FencingToken claim) {
-    return member.claim().filter(claim::sameGroup).isPresent();
+  private static boolean marked(Member member, FencingToken token) {
+    return member.fencingToken().filter(token::sameGroup).isPresent();
   }
 
   /** Members that exist at this site and do not belong to another group. */
