@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.pgctl.cli.ExitCodes;
+import io.siterecovery.pgctl.cli.Poll;
 import io.siterecovery.pgctl.cli.Seconds;
 import io.siterecovery.pgctl.cli.UsageError;
 import io.siterecovery.pgctl.cluster.DeploymentFile;

@@ -10,6 +10,8 @@ import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.output.Terminal;
+import io.siterecovery.pgctl.replica.ReplicaChanges;
+import io.siterecovery.pgctl.replica.ReplicaRepair;
 import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.Zone;
 import java.time.Duration;

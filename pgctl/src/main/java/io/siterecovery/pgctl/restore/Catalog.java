@@ -3,7 +3,7 @@ package io.siterecovery.pgctl.restore;
 import io.siterecovery.common.RestorePoint;
 import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
-import io.siterecovery.pgctl.deployment.ReplicaRepair;
+import io.siterecovery.pgctl.replica.ReplicaRepair;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

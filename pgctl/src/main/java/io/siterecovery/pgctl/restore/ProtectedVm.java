@@ -10,7 +10,7 @@ import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.connection.Site;
-import io.siterecovery.pgctl.deployment.ReplicaRepair;
+import io.siterecovery.pgctl.replica.ReplicaRepair;
 import io.siterecovery.pgctl.resource.Zone;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.siterecovery.pgctl.deployment;
+package io.siterecovery.pgctl.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

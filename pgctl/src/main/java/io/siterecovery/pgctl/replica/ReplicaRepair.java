@@ -1,4 +1,4 @@
-package io.siterecovery.pgctl.deployment;
+package io.siterecovery.pgctl.replica;
 
 import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.model.ResourceKind;
@@ -56,7 +56,7 @@ public final class ReplicaRepair {
         .collect(Collectors.toSet());
   }
 
-  Function<String, Set<String>> sameSite() {
+  public Function<String, Set<String>> sameSite() {
     List<Set<String>> sites = Stream.of("primary", "dr").map(role -> nodesOf(site(role))).toList();
     return node ->
         sites.stream().filter(nodes -> nodes.contains(node)).findFirst().orElse(Set.of(node));

@@ -1,4 +1,4 @@
-package io.siterecovery.pgctl.deployment;
+package io.siterecovery.pgctl.cli;
 
 import java.time.Duration;
 import java.util.Optional;

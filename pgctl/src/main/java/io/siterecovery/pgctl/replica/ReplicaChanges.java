@@ -1,4 +1,4 @@
-package io.siterecovery.pgctl.deployment;
+package io.siterecovery.pgctl.replica;
 
 import io.siterecovery.model.ManualCommand;
 import io.siterecovery.pgctl.cluster.Failure;
@@ -86,7 +86,7 @@ public record ReplicaChanges(
    * @param sameSite the nodes of a node's cluster, including itself
    * @throws Failure if a command is unknown, or a disk would have nothing to sync from
    */
-  static ReplicaChanges of(
+  public static ReplicaChanges of(
       List<ManualCommand> commands,
       List<Replica> replicas,
       Function<String, Set<String>> sameSite) {
