@@ -1,6 +1,5 @@
 package io.siterecovery.sitemanager;
 
-
 import io.siterecovery.sitemanager.Sessions.Session;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;

@@ -167,7 +167,7 @@ class NodeReadinessTest {
   }
 
   @Test
-  void a_human_lets_it_go() {
+  void a_manual_release_removes_the_taint() {
     begin(Set.of("r0", "r1"), "r0", "r1");
     look(T, state("r0", SECONDARY, CONNECTING), state("r1", SECONDARY, CONNECTING));
     node.decide(LIMIT);

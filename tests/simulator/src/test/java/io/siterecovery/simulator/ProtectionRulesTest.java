@@ -27,7 +27,7 @@ class ProtectionRulesTest {
 
   @Test
   @Tag("campaign")
-  void no_kind_of_interruption_at_any_write_does() {
+  void no_interruption_at_any_write_costs_data_or_another_restart() {
     interrupt(1);
   }
 

@@ -18,13 +18,13 @@ class RescuesTest {
 
   @Test
   @Tag("critical")
-  void all_runs_that_can_in_100_schedules() {
+  void every_recoverable_vm_runs_in_100_schedules() {
     run(100);
   }
 
   @Test
   @Tag("campaign")
-  void all_runs_that_can_in_1000_schedules() {
+  void every_recoverable_vm_runs_in_1000_schedules() {
     run(1_000);
   }
 
@@ -46,7 +46,7 @@ class RescuesTest {
 
   @Test
   @Tag("campaign")
-  void all_runs_that_can_in_10000_schedules() {
+  void every_recoverable_vm_runs_in_10000_schedules() {
     run(10_000);
   }
 

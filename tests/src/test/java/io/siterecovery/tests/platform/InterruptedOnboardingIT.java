@@ -107,7 +107,7 @@ class InterruptedOnboardingIT {
   }
 
   @Test
-  void at_whichever_write_the_steward_dies_the_end_is_the_same() throws Exception {
+  void onboarding_survives_a_crash_at_any_write() throws Exception {
     diesAtEach(7, death -> death % 2 == 0);
   }
 

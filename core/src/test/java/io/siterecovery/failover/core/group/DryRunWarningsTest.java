@@ -59,7 +59,7 @@ class DryRunWarningsTest {
   /** The source answers, so an emergency stops its VMs like a planned failover. */
   @ParameterizedTest(name = "{0}, force {1}")
   @MethodSource("emergencies")
-  void so_does_that_of_an_emergency(Row row, boolean force) {
+  void the_dry_run_of_an_emergency_failover_finds_what_verification_would(Row row, boolean force) {
     SourceInspection gone = new SourceInspection(List.of(), List.of(), List.of());
     Evidence evidence =
         EmergencyProof.evaluate(
