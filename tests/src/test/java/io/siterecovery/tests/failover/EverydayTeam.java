@@ -38,6 +38,10 @@ final class EverydayTeam {
   private final String namespace;
   private final Map<String, EverydayVm> vms = new TreeMap<>();
   private final EverydayLeftovers leftovers;
+
+  /** The site that was active when each group was last deleted. */
+  private final Map<String, String> deletedAt = new TreeMap<>();
+
   private int serial;
 
   EverydayTeam(EverydayWorld world, String namespace) {
@@ -193,7 +197,11 @@ final class EverydayTeam {
             ? "create protectiongroup %s --vm %s".formatted(group, vm.name)
             : "add vm %s --group %s --yes".formatted(vm.name, group);
     Kubectl.Answer answer = world.attempt(words + " -n " + namespace);
-    if (answer.code() != 0) {
+    boolean inherits = members(group).isEmpty() && vm.standby().equals(deletedAt.get(group));
+    if (inherits && answer.text().contains("It joins when the group fails over to " + vm.site)) {
+      // A group that is created again within a minute keeps its active site.
+      pgctl("failover %s --to %s --yes".formatted(group, vm.site));
+    } else if (answer.code() != 0) {
       // A VM that its owner has created at both sites is overwritten only with their consent.
       JsonNode other = truth.get(vm.standby(), VMS, namespace, vm.name);
       assertThat(isUsersOwn(other) && advice.overwrite(vm, answer.text()))
@@ -208,6 +216,9 @@ final class EverydayTeam {
   }
 
   private void leave(EverydayVm vm) {
+    if (members(vm.group).size() == 1) {
+      deletedAt.put(vm.group, vm.site);
+    }
     pgctl(
         members(vm.group).size() == 1
             ? "delete protectiongroup %s --yes".formatted(vm.group)
