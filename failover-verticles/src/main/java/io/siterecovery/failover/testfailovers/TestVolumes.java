@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Restores a group's disks from their snapshots into the test namespace. */
@@ -21,31 +22,42 @@ final class TestVolumes {
     Set<String> made = new LinkedHashSet<>();
     for (Disk disk : SnapshotRequest.disks(status)) {
       String snapshot = Objects.requireNonNullElse(disk.snapshot(), test.snapshot());
-      long size = size(disk, snapshot, taken);
+      long size = size(disk, snapshot, taken).orElseThrow(() -> deleted(disk));
       if (made.add(disk.copy())) {
-        linstor.restore(
-            disk.resource(),
-            snapshot,
-            disk.node(),
-            disk.copy(),
-            test.uid(),
-            Map.of("namespace", test.namespace(), "name", test.names().of(disk.claim())));
+        restore(test, disk, snapshot, linstor);
       }
       objects.createDisk(disk, test.group().namespace(), size);
     }
   }
 
-  private static long size(Disk disk, String snapshot, List<LinstorApi.Snapshot> taken) {
+  private static void restore(TestContext test, Disk disk, String snapshot, LinstorApi linstor) {
+    try {
+      linstor.restore(
+          disk.resource(),
+          snapshot,
+          disk.node(),
+          disk.copy(),
+          test.uid(),
+          Map.of("namespace", test.namespace(), "name", test.names().of(disk.claim())));
+    } catch (LinstorRefusal refusal) {
+      boolean exists =
+          size(disk, snapshot, linstor.snapshots(List.of(disk.resource()))).isPresent();
+      throw exists ? refusal : deleted(disk);
+    }
+  }
+
+  private static Optional<Long> size(Disk disk, String snapshot, List<LinstorApi.Snapshot> taken) {
     return taken.stream()
         .filter(s -> s.name().equals(snapshot) && s.resource().equals(disk.resource()))
         .filter(LinstorApi.Snapshot::isRestorable)
         .map(s -> s.sizesKib().get(disk.volume()))
         .filter(Objects::nonNull)
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new LinstorRefusal(
-                    "the snapshot of disk %s (%s) was deleted before it could be copied. Start a new test"
-                        .formatted(disk.claim(), disk.resource())));
+        .findFirst();
+  }
+
+  private static LinstorRefusal deleted(Disk disk) {
+    return new LinstorRefusal(
+        "the snapshot of disk %s (%s) was deleted before it could be copied. Start a new test"
+            .formatted(disk.claim(), disk.resource()));
   }
 }

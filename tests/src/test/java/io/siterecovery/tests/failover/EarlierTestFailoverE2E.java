@@ -220,6 +220,31 @@ class EarlierTestFailoverE2E {
     in.dr.ok("delete", "tfo", "earlier", "-n", NAMESPACE);
   }
 
+  @Test
+  void a_snapshot_that_is_deleted_before_it_is_copied_fails_the_test_and_leaves_nothing() {
+    SnapshottedVm vm = SnapshottedVm.protect(in, "hasty", TWO_SITES);
+    String resource = in.primary.field("pvc", "hasty-disk", NAMESPACE, "{.spec.volumeName}");
+    vm.snapshot(in.primary, "hasty-night");
+    linstor.setListener(
+        (stage, call) -> {
+          if (stage == Stage.DONE && call.equals("POST resource-definitions")) {
+            in.primary.ok("delete", "vmsnapshot", "hasty-night", "-n", NAMESPACE);
+            await()
+                .atMost(TIMEOUT)
+                .until(() -> !linstor.leftovers().toString().contains(resource + "@"));
+          }
+        });
+    try {
+      Kubectl.Answer answer = pgctl.type(command(vm, "--at latest"));
+      assertThat(answer.text().replaceAll("\\s+", " "))
+          .contains("hasty-disk", "was deleted before it could be copied");
+      awaitRemoval(in.dr);
+    } finally {
+      linstor.setListener((_, _) -> {});
+    }
+    assertThat(linstor.leftovers()).noneMatch(one -> one.contains("tf-"));
+  }
+
   private static String manifest(String namespace, String group, String at) {
     return """
         apiVersion: siterecovery.trilio.io/v1alpha1
