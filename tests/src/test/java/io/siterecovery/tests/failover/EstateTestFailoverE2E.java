@@ -110,6 +110,9 @@ class EstateTestFailoverE2E {
       assertThat(in.world.linstor().dueForBalancing()).isEmpty();
 
       assertThat(test(site, "false")).startsWith("Failed").contains("static IP address");
+      assertThat(run(site, TEST.replaceFirst("(?s)verification:.*", "keepNetworks: true")))
+          .startsWith("Succeeded")
+          .contains("kept networks: staging/lan", "web-vm-1: the IP addresses are unknown");
       site.ok("delete", "tfo", "--all", "-n", NAMESPACE, "--timeout=120s");
       assertThat(in.world.linstor().leftovers()).isEmpty();
     }
@@ -144,11 +147,15 @@ class EstateTestFailoverE2E {
         "--from-literal=token=" + token);
   }
 
-  /** Replaces the last test by a new one, and returns its result. */
   private String test(Kubectl site, String probe) {
+    return run(site, TEST.replace("COMMAND", probe));
+  }
+
+  /** Replaces the last test by a new one, and returns its result. */
+  private String run(Kubectl site, String manifest) {
     String name = "test-" + tests.incrementAndGet();
     site.ok("delete", "tfo", "--all", "-n", NAMESPACE, "--timeout=120s");
-    site.apply(TEST.replace("NAME", name).replace("COMMAND", probe));
+    site.apply(manifest.replace("NAME", name));
     await()
         .atMost(TIMEOUT)
         .until(() -> !site.field("tfo", name, NAMESPACE, "{.status.result}").isBlank());

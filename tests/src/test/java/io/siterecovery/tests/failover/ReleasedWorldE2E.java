@@ -62,6 +62,7 @@ class ReleasedWorldE2E {
       assertThat(earlierRun(own)).isEqualTo("Completed 2");
       keepsItsSnapshotSchedule(own);
       testsAnEarlierTime(own);
+      schedulesTestsThatKeepNetworks(own);
       recoversTheSiteByItsPlans(own);
     }
   }
@@ -163,14 +164,27 @@ class ReleasedWorldE2E {
   /** A group of format 11 is tested with the fields of format 12, and keeps its last test. */
   private static void testsAnEarlierTime(FailoverWorld in) {
     String lastTest = in.primary.field("pg", "steady", NAMESPACE, "{.status.lastTest}");
-    Kubectl.Answer test = new PgctlPrompt(in.world).type("test production/steady --at latest");
+    Kubectl.Answer test = new PgctlPrompt(in.world).type("test production/steady --at latest --keep-networks");
     assertThat(test.code()).as(test.text()).isZero();
     String earlier = "jsonpath={.items[?(@.spec.at)].status.virtualMachines[0].restoreCommand}";
     assertThat(in.dr.ok("get", "tfo", "-n", NAMESPACE, "-o", earlier))
         .startsWith("pgctl restore database-primary -n production --at 2");
+    assertThat(test.text()).as("status.networks is stored").contains("no VM has a Multus network");
     in.dr.ok("wait", "--for=delete", "ns/dr-test-isolated", "--timeout=120s");
     assertThat(in.primary.field("pg", "steady", NAMESPACE, "{.status.lastTest}"))
         .isEqualTo(lastTest);
+  }
+
+  /** A group of format 11 gets the fields of format 12. That is no conflict with its copy. */
+  private static void schedulesTestsThatKeepNetworks(FailoverWorld in) {
+    String schedule =
+        "spec: {testSchedule: {cron: 0 3 29 2 *, keepNetworks: true, probeAddresses: [10.1.0.250/24]}}";
+    in.primary.ok("patch", "pg", "steady", "-n", NAMESPACE, "--type=merge", "-p", schedule);
+    NetworkSetup.eventually(
+        () -> in.dr.field("pg", "steady", NAMESPACE, "{.spec.testSchedule}"),
+        "\"keepNetworks\":true",
+        "10.1.0.250/24");
+    NetworkSetup.condition(in.primary, NAMESPACE, "steady", "ReadyForFailover", "Ready:");
   }
 
   /** A group of format 10 gets the fields of format 11. That is no conflict with its copy. */
