@@ -1,6 +1,5 @@
 package io.siterecovery.model;
 
-import static io.siterecovery.model.ReportDocument.cause;
 import static io.siterecovery.model.ReportDocument.row;
 import static io.siterecovery.model.RunReport.orEmpty;
 
@@ -39,8 +38,12 @@ record NetworkReport(List<KeptNetworks> tests) {
       KeptNetworks networks = outcome.networks();
       if (networks != null) {
         String prefix = outcome.group().split("/", 2)[0] + "/";
+        // The warning about a gateway is worded anew, for all groups together.
+        List<String> warnings = new ArrayList<>(orEmpty(networks.warnings()));
+        KeptNetworks.gatewayWarning(networks.networks()).ifPresent(warnings::remove);
         tests.add(
             KeptNetworksBuilder.builder(networks)
+                .warnings(warnings)
                 .kept(networks.networks().stream().map(one -> qualified(one, prefix)).toList())
                 .build());
       }
@@ -68,7 +71,7 @@ record NetworkReport(List<KeptNetworks> tests) {
             new Finding(
                 Tone.WARNING,
                 "Some guests may need more than the test networks provide.",
-                cause(String.join(". ", warnings))));
+                String.join(". ", warnings) + "."));
   }
 
   Section table() {
