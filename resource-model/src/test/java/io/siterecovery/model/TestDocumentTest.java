@@ -1,9 +1,9 @@
 package io.siterecovery.model;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TestDocumentTest {
@@ -80,7 +80,11 @@ class TestDocumentTest {
   void the_report_of_a_plan_warns_of_a_missing_gateway_once() throws Exception {
     String group =
         "{'group':'shop/a','total':2,'succeeded':2,'networks':{'type':'Bridge','verified':true,'warnings':['db and web share no network and would need a gateway, which test networks do not have'],'kept':[{'name':'shop/front','testNetwork':'net-a','virtualMachines':['web']},{'name':'shop/back','testNetwork':'net-b','virtualMachines':['db']}]}}";
-    assertThat(NetworkReport.ofPlan(List.of(read(group, GroupOutcome.class))).findings().getFirst().detail())
+    assertThat(
+            NetworkReport.ofPlan(List.of(read(group, GroupOutcome.class)))
+                .findings()
+                .getFirst()
+                .detail())
         .startsWith("shop/db and shop/web share no network")
         .containsOnlyOnce("gateway");
   }

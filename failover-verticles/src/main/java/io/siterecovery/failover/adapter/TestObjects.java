@@ -260,6 +260,7 @@ public final class TestObjects {
         .put("name", names.of(reference.name()))
         .remove("annotations");
     copy.withObject("/metadata/labels").put(ApiGroups.TEST_LABEL, test);
+    TestVmBuilder.restrict(reference.kind(), copy);
     create(reference.kind(), copy);
   }
 

@@ -164,7 +164,8 @@ class ReleasedWorldE2E {
   /** A group of format 11 is tested with the fields of format 12, and keeps its last test. */
   private static void testsAnEarlierTime(FailoverWorld in) {
     String lastTest = in.primary.field("pg", "steady", NAMESPACE, "{.status.lastTest}");
-    Kubectl.Answer test = new PgctlPrompt(in.world).type("test production/steady --at latest --keep-networks");
+    Kubectl.Answer test =
+        new PgctlPrompt(in.world).type("test production/steady --at latest --keep-networks");
     assertThat(test.code()).as(test.text()).isZero();
     String earlier = "jsonpath={.items[?(@.spec.at)].status.virtualMachines[0].restoreCommand}";
     assertThat(in.dr.ok("get", "tfo", "-n", NAMESPACE, "-o", earlier))

@@ -57,13 +57,7 @@ public final class TestVmBuilder {
     spec.remove("running");
     spec.put("runStrategy", "Always");
     ObjectNode template = spec.withObject("/template");
-    if (template.at("/metadata/annotations") instanceof ObjectNode annotations) {
-      annotations.retain(
-          annotations.properties().stream()
-              .map(Map.Entry::getKey)
-              .filter(key -> HARMLESS.stream().anyMatch(key::startsWith))
-              .toList());
-    }
+    keepHarmless(template.at("/metadata/annotations"));
     ObjectNode guest = template.withObject("/spec");
     // A copy must never evict a production VM from its node.
     guest.remove("priorityClassName");
@@ -79,6 +73,29 @@ public final class TestVmBuilder {
     withoutDumps(guest, devices);
     guest.path("volumes").forEach(TestVmBuilder::withoutHostFile);
     return copy;
+  }
+
+  /**
+   * Removes from the copy of an instance type, a preference or a revision of either what the copy
+   * of a VM must not have. KubeVirt would add it to the VMI, and an annotation can attach a
+   * network.
+   */
+  public static void restrict(ResourceKind kind, ObjectNode copy) {
+    String path = kind.equals(ResourceKind.CONTROLLER_REVISION) ? "/data/spec" : "/spec";
+    if (copy.at(path) instanceof ObjectNode spec) {
+      keepHarmless(spec.path("annotations"));
+      spec.remove(HARDWARE);
+    }
+  }
+
+  private static void keepHarmless(JsonNode found) {
+    if (found instanceof ObjectNode annotations) {
+      annotations.retain(
+          annotations.properties().stream()
+              .map(Map.Entry::getKey)
+              .filter(key -> HARMLESS.stream().anyMatch(key::startsWith))
+              .toList());
+    }
   }
 
   /**

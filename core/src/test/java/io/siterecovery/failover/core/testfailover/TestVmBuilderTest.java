@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.GuestIdentity;
 import java.io.IOException;
 import java.util.List;
@@ -19,6 +20,21 @@ class TestVmBuilderTest {
   void a_copy_keeps_its_uuid_and_has_no_way_into_a_production_network() throws IOException {
     JsonNode copy = TestVmBuilder.of(read("in"), "dr-test-isolated", "uid-1", Set.of("installer"));
     assertThat(copy).isEqualTo(read("out"));
+  }
+
+  @Test
+  void an_instance_type_gives_a_copy_no_network_or_device() throws IOException {
+    String spec =
+        "spec: {cpu: {guest: 2}, hostDevices: [{name: nic}], annotations: {v1.multus-cni.io/default-network: shop/lan, kubevirt.io/a: b}}";
+    JsonNode wanted = YAML.readTree("spec: {cpu: {guest: 2}, annotations: {kubevirt.io/a: b}}");
+    ObjectNode type = (ObjectNode) YAML.readTree(spec);
+    ObjectNode revision = (ObjectNode) YAML.readTree("data: {%s}".formatted(spec));
+
+    TestVmBuilder.restrict(ResourceKind.INSTANCETYPE, type);
+    TestVmBuilder.restrict(ResourceKind.CONTROLLER_REVISION, revision);
+
+    assertThat(type).isEqualTo(wanted);
+    assertThat(revision.get("data")).isEqualTo(wanted);
   }
 
   @Test
