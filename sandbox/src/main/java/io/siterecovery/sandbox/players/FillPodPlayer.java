@@ -71,7 +71,7 @@ record FillPodPlayer(
     }
     Optional<String> error =
         isDisk(write.group(2), container)
-            ? write(volume.get(), node.get(), write.group(1))
+            ? write(volume.get(), replicaNode(volume.get()).orElse(node.get()), write.group(1))
             : Optional.of("Read-only file system");
     var ended =
         ended(container, error.map(why -> "dd: can't open '" + write.group(2) + "': " + why));
@@ -80,6 +80,16 @@ record FillPodPlayer(
       view.otherPods.wrote(api.read(response, Pod.class));
     }
     return response.ok() || response.missing();
+  }
+
+  /** The volume was provisioned on the pod's node, which may no longer be the first choice. */
+  private Optional<String> replicaNode(PersistentVolume volume) {
+    return Disk.drbd(volume)
+        .flatMap(
+            disk ->
+                machines.stream()
+                    .filter(node -> drbd.isPowered(node) && drbd.hasDisk(node, disk.resource()))
+                    .findFirst());
   }
 
   private boolean isSchedulable(String machine) {
