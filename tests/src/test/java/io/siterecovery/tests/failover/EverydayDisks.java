@@ -29,10 +29,8 @@ record EverydayDisks(EverydayWorld world) {
     String templates =
         "[{metadata: {name: %s}, spec: {source: {blank: {}}, pvc: %s}}]"
             .formatted(root, STORAGE.formatted(world.storageClass()));
-    world
-        .at(vm.site)
-        .apply(
-            """
+    String manifest =
+        """
             apiVersion: kubevirt.io/v1
             kind: VirtualMachine
             metadata: {name: %s, namespace: %s}
@@ -46,12 +44,18 @@ record EverydayDisks(EverydayWorld world) {
                     devices: {disks: [{name: root, disk: {bus: virtio}}]}
                   volumes: [{name: root, %s: %s}}]
             """
-                .formatted(
-                    vm.name,
-                    vm.namespace,
-                    isTemplate ? templates : "null",
-                    isTemplate ? "dataVolume: {name" : "persistentVolumeClaim: {claimName",
-                    root));
+            .formatted(
+                vm.name,
+                vm.namespace,
+                isTemplate ? templates : "null",
+                isTemplate ? "dataVolume: {name" : "persistentVolumeClaim: {claimName",
+                root);
+    // The fence of a retired VM of that name stays until its deleted group has released it.
+    world.soon(
+        () ->
+            assertThat(world.at(vm.site).feed(manifest, "apply", "-f", "-").text())
+                .containsAnyOf(" created", " configured", " unchanged")
+                .doesNotContain("Error"));
     if (style.equals("owned")) {
       patch(
           vm,
