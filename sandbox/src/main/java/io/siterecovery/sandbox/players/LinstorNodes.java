@@ -154,6 +154,9 @@ public final class LinstorNodes implements DrbdHosts.DisklessAccess {
         replica.resource.goDown(replica);
       }
       remove(replica);
+      // The client may have been the reason why a restored resource got no tie-breaker.
+      Optional.ofNullable(tieBreakerSites.get(name))
+          .ifPresent(site -> addTieBreaker(replica.resource, site));
     }
     kernels.changed(name);
   }

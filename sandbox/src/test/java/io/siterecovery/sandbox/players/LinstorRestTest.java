@@ -52,6 +52,25 @@ class LinstorRestTest {
         .containsExactly("root");
   }
 
+  @Test
+  void a_restored_resource_gets_its_tie_breaker_when_a_diskless_client_leaves() {
+    drbd.addNode("one", "client");
+    drbd.addNode("three", "witness");
+    Options majority = new Options(Protocol.C, Quorum.MAJORITY);
+    List<Long> size = List.of(1L << 20);
+    List<String> disks = List.of("alpha", "bravo");
+    drbd.create(new ResourceDefinition("original", size, disks, List.of("witness"), majority));
+    drbd.create(new ResourceDefinition("copy", size, disks, List.of(), majority));
+    drbd.linstor().inheritTieBreaker("original", "copy");
+
+    drbd.linstor().grant("client", "copy");
+    drbd.linstor().revoke("client", "copy");
+
+    assertThat(drbd.resources().replicas("copy"))
+        .extracting(replica -> replica.node())
+        .containsExactlyInAnyOrder("alpha", "bravo", "witness");
+  }
+
   private List<String> connections() {
     return call("GET", "nodes").body().findValuesAsText("connection_status");
   }
