@@ -251,7 +251,7 @@ public final class AddCommand implements Callable<Integer> {
       return Optional.empty();
     }
     if (group.is(Group.INVALID)) {
-      return Optional.of(group.message(Group.INVALID));
+      return Optional.of(group.whyInvalid());
     }
     return Optional.of(group.message(Group.SYNCED))
         .filter(_ -> group.reason(Group.SYNCED).equals("Paused"));

@@ -107,7 +107,7 @@ public final class CreateCommand implements Callable<Integer> {
     if (group.is(Group.INVALID)) {
       terminal.failure(
           "The group was created, but its VMs are not protected. Validation failed: "
-              + message(group, Group.INVALID));
+              + group.whyInvalid());
       terminal.println("  It is revalidated automatically once this is fixed.");
       return ExitCodes.FAILED;
     }

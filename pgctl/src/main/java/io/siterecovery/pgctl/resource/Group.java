@@ -312,6 +312,12 @@ public record Group(
         .findFirst();
   }
 
+  /** A PVC that the standby site lacks is often only the result of a sync that is stuck. */
+  public String whyInvalid() {
+    return message(INVALID)
+        + (reason(SYNCED).equals("NotCopied") ? ". Not synced to " + message(SYNCED) : "");
+  }
+
   /** What the sync reports that it cannot do, or has not done yet. */
   public Optional<String> whyNotSynced() {
     return condition(SYNCED)

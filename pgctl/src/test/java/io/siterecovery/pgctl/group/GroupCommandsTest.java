@@ -266,6 +266,21 @@ class GroupCommandsTest {
   }
 
   @Test
+  void a_failed_validation_is_reported_with_the_sync_that_causes_it() {
+    condition(original, Group.INVALID, "True", "InvalidConfiguration");
+    original
+        .withArray("/status/conditions")
+        .addObject()
+        .put("type", Group.SYNCED)
+        .put("status", "False")
+        .put("reason", "NotCopied")
+        .put("message", "two: VirtualMachine db differs");
+
+    assertThat(new Group("one", original).whyInvalid())
+        .endsWith(". Not synced to two: VirtualMachine db differs");
+  }
+
+  @Test
   void a_vm_is_protected_only_when_both_sites_report_it() throws Exception {
     for (ObjectNode site : List.of(original, copy)) {
       condition(site, Group.SYNCED, "True", "Copied");
