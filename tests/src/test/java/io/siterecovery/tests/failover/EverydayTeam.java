@@ -211,8 +211,12 @@ final class EverydayTeam {
     vm.group = group;
   }
 
+  /** A VM that the user has created stays theirs after Site Recovery has adopted it. */
   private static boolean isUsersOwn(JsonNode vm) {
-    return !vm.isMissingNode() && !vm.at("/metadata/annotations").has(ApiGroups.COPY_OF);
+    JsonNode annotations = vm.at("/metadata/annotations");
+    return !vm.isMissingNode()
+        && (!annotations.has(ApiGroups.COPY_OF)
+            || annotations.path(ApiGroups.SEAL).asText().startsWith("adopted:"));
   }
 
   private void leave(EverydayVm vm) {
