@@ -28,7 +28,7 @@ record NetworkReport(List<KeptNetworks> tests) {
   }
 
   static NetworkReport of(@Nullable KeptNetworks networks) {
-    return new NetworkReport(Stream.ofNullable(networks).toList());
+    return new NetworkReport(networks == null ? List.of() : List.of(networks));
   }
 
   /** The groups of a plan can have VMs of the same name, so these get their namespace. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -160,6 +161,6 @@ public record CopyWarnings(List<JsonNode> events, List<JsonNode> vms, List<JsonN
   }
 
   private static Stream<Machine> machines(TestFailoverStatus status) {
-    return Stream.ofNullable(status.virtualMachines()).flatMap(List::stream);
+    return Objects.requireNonNullElse(status.virtualMachines(), List.<Machine>of()).stream();
   }
 }

@@ -63,7 +63,7 @@ public record VmHistory(
       String boot =
           vm.at("/spec/template/spec/domain/devices/disks")
               .valueStream()
-              .min(Comparator.comparing(disk -> disk.path("bootOrder").asInt(Integer.MAX_VALUE)))
+              .min(Comparator.comparingInt(disk -> disk.path("bootOrder").asInt(Integer.MAX_VALUE)))
               .map(disk -> all.get(disk.path("name").asText()))
               .orElse("");
       return own.isEmpty()

@@ -25,9 +25,6 @@ import java.util.UUID;
  */
 public record NetworkTemplate(String type, String namespace, String owner) {
 
-  /** Linux limits the name of an interface to 15 characters. */
-  private static final String BRIDGE_NAME = "srt%.12s";
-
   /** The node itself is a member of VLAN 1. */
   private static final int FIRST_VLAN = 2;
 
@@ -85,7 +82,8 @@ public record NetworkTemplate(String type, String namespace, String owner) {
           .toString();
     }
     // The plugin never deletes a bridge, so the tests that take turns in a namespace reuse it.
-    config.put("type", "bridge").put("bridge", BRIDGE_NAME.formatted(digest(namespace, network)));
+    // Linux limits its name to 15 characters.
+    config.put("type", "bridge").put("bridge", "srt%.12s".formatted(digest(namespace, network)));
     // Without a VLAN, the node would answer ARP on the bridge and route for the guests.
     config.put(
         "vlan", FIRST_VLAN + Integer.parseInt(digest(owner, "").substring(0, 7), 16) % VLANS);
