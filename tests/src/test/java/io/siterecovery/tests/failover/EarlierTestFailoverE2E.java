@@ -301,9 +301,9 @@ class EarlierTestFailoverE2E {
         """
         [{"op": "replace", "path": "/spec/validations/0/expression",
           "value": "!object.metadata.name.matches('^(%s)$')"}]
-        """;
-    in.dr.ok(
-        "patch", "validatingadmissionpolicy", "quota", "--type=json", "-p", patch.formatted(names));
+        """
+            .formatted(names);
+    in.dr.ok("patch", "validatingadmissionpolicy", "quota", "--type=json", "-p", patch);
   }
 
   /** Refuses some VMIs as an exhausted quota does. */

@@ -40,16 +40,6 @@ class TestNetworksE2E {
       spec: {config: '{"name": "NAME", "type": "bridge", "bridge": "br-prod", "vlan": 100}'}
       """;
 
-  private static final String VM =
-      """
-      spec:
-        template:
-          metadata: {labels: {%s: 10.1.0.%d}}
-          spec:
-            domain: {devices: {interfaces: [{name: lan, bridge: {}, macAddress: "02:00:00:00:01:%2$d"}]}}
-            networks: [{name: lan, multus: {networkName: %s}}]
-      """;
-
   private static final String TEST =
       """
       apiVersion: siterecovery.trilio.io/v1alpha1
@@ -103,7 +93,16 @@ class TestNetworksE2E {
 
   private void protect(String group, String vm, String network, int host) {
     in.primary.apply(NETWORK.replace("NAME", network));
-    String patch = VM.formatted(WorkloadPlayers.ADDRESS + "lan", host, network);
+    String patch =
+        """
+        spec:
+          template:
+            metadata: {labels: {%s: 10.1.0.%d}}
+            spec:
+              domain: {devices: {interfaces: [{name: lan, bridge: {}, macAddress: "02:00:00:00:01:%2$d"}]}}
+              networks: [{name: lan, multus: {networkName: %s}}]
+        """
+            .formatted(WorkloadPlayers.ADDRESS + "lan", host, network);
     in.primary.ok("patch", "vm", vm, "-n", NAMESPACE, "--type=merge", "-p", patch);
     in.primary.apply(group(CANONICAL, NAMESPACE, group, vm));
     healthy(in.primary, NAMESPACE, group);
