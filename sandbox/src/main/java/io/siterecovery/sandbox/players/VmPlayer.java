@@ -249,7 +249,12 @@ final class VmPlayer implements WorkQueue.Work {
       PersistentVolumeClaim claim, GenericKubernetesResource vmi, List<Disk> others)
       throws IOException, InterruptedException {
     if (claim.getSpec().getVolumeName() == null && drbd instanceof DrbdWorld model) {
-      Optional<String> node = picker.pick(vmi, existing(others), existing(others));
+      // If the replicas of its other disks are on different nodes, it uses some over the network.
+      List<Disk> local = others.stream().filter(this::staysWithItsReplicas).toList();
+      Optional<String> node =
+          picker
+              .pick(vmi, existing(others), existing(others))
+              .or(() -> picker.pick(vmi, existing(others), existing(local)));
       if (node.isPresent()) {
         new Provisioner(api, view, model).consume(claim, node.get());
       }

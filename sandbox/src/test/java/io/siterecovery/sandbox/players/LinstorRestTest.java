@@ -55,11 +55,11 @@ class LinstorRestTest {
   @Test
   void a_restored_resource_gets_its_tie_breaker_when_a_diskless_client_leaves() {
     drbd.addNode("one", "client");
-    drbd.addNode("three", "witness");
+    drbd.addNode("three", "arbiter");
     Options majority = new Options(Protocol.C, Quorum.MAJORITY);
     List<Long> size = List.of(1L << 20);
     List<String> disks = List.of("alpha", "bravo");
-    drbd.create(new ResourceDefinition("original", size, disks, List.of("witness"), majority));
+    drbd.create(new ResourceDefinition("original", size, disks, List.of("arbiter"), majority));
     drbd.create(new ResourceDefinition("copy", size, disks, List.of(), majority));
     drbd.linstor().inheritTieBreaker("original", "copy");
 
@@ -68,7 +68,7 @@ class LinstorRestTest {
 
     assertThat(drbd.resources().replicas("copy"))
         .extracting(replica -> replica.node())
-        .containsExactlyInAnyOrder("alpha", "bravo", "witness");
+        .containsExactlyInAnyOrder("alpha", "bravo", "arbiter");
   }
 
   private List<String> connections() {
