@@ -25,6 +25,7 @@ import io.siterecovery.failover.definitions.Definitions;
 import io.siterecovery.failover.failovers.Failovers;
 import io.siterecovery.failover.groups.EvictionExemptions;
 import io.siterecovery.failover.groups.InvalidGroupReports;
+import io.siterecovery.failover.groups.LeftoverFences;
 import io.siterecovery.failover.groups.MemberRemovals;
 import io.siterecovery.failover.groups.ProtectionGroups;
 import io.siterecovery.failover.groups.ReplicaAffinities;
@@ -178,6 +179,7 @@ public final class TenantWork {
             definitions,
             new Selectors(services, watches),
             new MemberRemovals(services, definitions::isSyncing),
+            new LeftoverFences(services, definitions::isSyncing),
             new SpecRevisions(services),
             new ReplicaAffinities(services),
             new EvictionExemptions(services),

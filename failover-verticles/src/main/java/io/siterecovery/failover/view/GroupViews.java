@@ -2,11 +2,13 @@ package io.siterecovery.failover.view;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Nodes;
+import io.siterecovery.failover.core.group.membership.LeftoverFence;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
@@ -45,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -440,6 +443,26 @@ public final class GroupViews {
   public MemberRemoval.Observed memberRemoval(
       GroupObservation observed, Optional<Instant> goneSince) {
     return removals.of(observed, goneSince, leaving(observed.group()));
+  }
+
+  /** The namespaces that have a fence at either site. */
+  public Set<String> fencedNamespaces() {
+    Set<String> namespaces = new TreeSet<>();
+    sites().forEach(s -> namespaces.addAll(view.namespaces(s.name(), ResourceKind.CONFIG_MAP)));
+    return namespaces;
+  }
+
+  /**
+   * This deployment's entries in a namespace's fences whose VMs are in no group. There are none
+   * unless all three clusters are known.
+   *
+   * @param vms the names to look up in a fence
+   */
+  public List<LeftoverFence> leftoverFences(
+      String namespace, Function<FenceFact, Set<String>> vms) {
+    return sites().stream().allMatch(this::known) && isQuorumListed()
+        ? removals.leftovers(namespace, vms, vm -> memberOf(namespace, vm).isEmpty())
+        : List.of();
   }
 
   public GroupObservation observe(GroupId group, String instanceId, Instant now) {

@@ -3,21 +3,28 @@ package io.siterecovery.failover.view;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
+import io.siterecovery.failover.core.group.membership.LeftoverFence;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.view.facts.FactIndex;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Finds the VMs that a group must release, and the objects that were created for them. */
@@ -89,6 +96,43 @@ final class MemberRemovalViews {
         fencedAndGone(observed, other.get(), named),
         leaving,
         neverRecovered(observed, active.get(), named));
+  }
+
+  List<LeftoverFence> leftovers(
+      String namespace, Function<FenceFact, Set<String>> vms, Predicate<String> isInNoGroup) {
+    List<LeftoverFence> found = new ArrayList<>();
+    for (ClusterId site : sites) {
+      view.get(FenceFact.class, site.name(), ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
+          .ifPresent(
+              fence ->
+                  vms.apply(fence).stream()
+                      .filter(fence.claims()::containsKey)
+                      .filter(isInNoGroup)
+                      .sorted()
+                      .forEach(vm -> leftover(site, namespace, fence, vm).ifPresent(found::add)));
+    }
+    return found;
+  }
+
+  private Optional<LeftoverFence> leftover(
+      ClusterId site, String namespace, FenceFact fence, String vm) {
+    ClusterId other = sites.getFirst().equals(site) ? sites.getLast() : sites.getFirst();
+    String token = fence.claims().getOrDefault(vm, "");
+    return FencingToken.parse(token)
+        .map(parsed -> GroupId.ofOwnership(parsed.group()))
+        .filter(group -> group.namespace().equals(namespace))
+        .filter(group -> register.owner(group).equals(FactIndex.owner(token)))
+        .map(
+            group ->
+                new LeftoverFence(
+                    group,
+                    register.ownership(group).map(ObservedOwnership::ownership),
+                    register.definition(group).isPresent(),
+                    site,
+                    fence,
+                    members.of(site, group, vm, List.of(vm)),
+                    other,
+                    members.of(other, group, vm, List.of(vm))));
   }
 
   private Set<String> neverRecovered(

@@ -55,7 +55,7 @@ class DefinitionsE2E {
       spec: {policyName: no-such-hosts, validationActions: [Deny]}
       """;
 
-  @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.ofClass(5, 2);
+  @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.ofClass(6, 2);
 
   private final FailoverWorld in;
 
@@ -210,6 +210,35 @@ class DefinitionsE2E {
     becomes(in.dr, "cm", "site-recovery-fence", "{.data.group-5-vm-2}", "");
     assertThat(field(in.primary, "vmi", "group-5-vm-2", "{.status.phase}")).isEqualTo("Running");
     reported(in.primary, "group-5", "Synced", "True Copied 3 resources are synced to cluster2");
+  }
+
+  @Test
+  void a_users_vm_at_the_standby_site_stays_fenced_until_it_is_deleted_at_one_site() {
+    String first = "group-6-vm-1";
+    String second = "group-6-vm-2";
+    in.primary.apply(group(CANONICAL, NAMESPACE, "group-6", first, second));
+    reported(in.primary, "group-6", "ReadyForFailover", "True Ready");
+    in.primary.apply(failover(CANONICAL, NAMESPACE, "leave", "group-6", "dr"));
+    becomes(in.primary, "failover", "leave", "{.status.phase}", "Completed");
+    // The object at the active site takes over from a deleted original.
+    comesBack(in.primary, "pg", "group-6");
+    in.dr.ok("delete", "pg", "group-6", "-n", NAMESPACE);
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        in.quorum.field(
+                            "groupownership", NAMESPACE + ".group-6", "dr-prod", "{.spec.holder.at}"))
+                    .isEmpty());
+    assertThat(field(in.primary, "cm", "site-recovery-fence", "{.data}")).contains(first, second);
+
+    in.primary.ok("delete", "vm", first, "-n", NAMESPACE);
+    becomes(in.primary, "cm", "site-recovery-fence", "{.data." + first + "}", "");
+    assertThat(field(in.primary, "cm", "site-recovery-fence", "{.data}")).contains(second);
+
+    in.dr.ok("delete", "vm", second, "-n", NAMESPACE);
+    becomes(in.primary, "cm", "site-recovery-fence", "{.data." + second + "}", "");
   }
 
   @Test

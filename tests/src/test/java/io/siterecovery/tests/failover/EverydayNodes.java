@@ -7,12 +7,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The administrator of the sites, who replaces a dead node as the manual says. */
-record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams) {
+/**
+ * The administrator of the sites, who replaces a dead node as the manual says.
+ *
+ * @param knowsAllVms false once a team has dropped out, and left its VMs in an unknown state
+ */
+record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams, boolean knowsAllVms) {
 
-  /** The nodes on which protected VMs have replicas. */
+  /** The nodes on which protected VMs have replicas, if the outcome of a loss can be predicted. */
   List<String> inUse() {
-    return EverydayTruth.NODES.stream().filter(node -> !affected(node).isEmpty()).toList();
+    return EverydayTruth.NODES.stream()
+        .filter(node -> knowsAllVms && !affected(node).isEmpty())
+        .toList();
   }
 
   private List<EverydayVm> affected(String node) {

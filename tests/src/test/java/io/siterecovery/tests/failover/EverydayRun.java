@@ -77,7 +77,7 @@ final class EverydayRun implements AutoCloseable {
   }
 
   private EverydayNodes nodes() {
-    return new EverydayNodes(world, List.copyOf(teams.values()));
+    return new EverydayNodes(world, List.copyOf(teams.values()), faults.isEmpty());
   }
 
   private void take(EverydayTeam team, EverydayStep step) {

@@ -46,6 +46,21 @@ record EverydaySnapshots(EverydayWorld world) {
                 .isEmpty());
   }
 
+  /** KubeVirt, and so pgctl, would offer them for the next VM of that name. */
+  void deleteAll(EverydayVm vm) {
+    for (String site : world.hasOperator ? List.<String>of() : EverydayTruth.SITES) {
+      world.truth.all(site, "virtualmachinesnapshots.snapshot.kubevirt.io").stream()
+          .filter(one -> one.at("/metadata/namespace").asText().equals(vm.namespace))
+          .filter(one -> one.at("/spec/source/name").asText().equals(vm.name))
+          .map(one -> one.at("/metadata/name").asText())
+          .forEach(
+              name ->
+                  world
+                      .at(site)
+                      .ok("delete", "vmsnapshot", name, "-n", vm.namespace, "--ignore-not-found"));
+    }
+  }
+
   void checkList(EverydayVm vm) {
     world.claims.assertListed(vm, world.attempt(command(vm, "--list")).text());
   }

@@ -310,7 +310,9 @@ final class EverydayTeam {
     return owner.path("kind").asText().equals("VirtualMachine");
   }
 
-  /** Ends the protection, deletes the VM with its disks, and then frees what is left. */
+  /**
+   * Ends the protection, deletes the VM with its disks and snapshots, and then frees what is left.
+   */
   private void retire(EverydayVm vm) {
     if (vm.isProtected()) {
       unprotect(vm);
@@ -329,6 +331,7 @@ final class EverydayTeam {
                 .isTrue());
     List<String> claims = List.copyOf(truth.claims(vm.site, vm).values());
     disks.delete(vm.site, vm);
+    snapshots.deleteAll(vm);
     vms.remove(vm.name);
     if (world.hasOperator) {
       leftovers.deleteClaimsOf(vm);
