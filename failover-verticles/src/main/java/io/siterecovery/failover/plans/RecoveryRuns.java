@@ -9,7 +9,7 @@ import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.plan.Attendance;
+import io.siterecovery.failover.core.plan.StaleRunCheck;
 import io.siterecovery.failover.core.plan.HookChecks;
 import io.siterecovery.failover.core.plan.HookState;
 import io.siterecovery.failover.core.plan.Run;
@@ -179,7 +179,7 @@ public final class RecoveryRuns implements Capability {
             .carryOut(run, new RunEffect.ResumeVms(run.target(), run.suspended()));
     if (!problems.isEmpty()) {
       reports.notReleased(run, problems, runtime.now());
-      return Optional.of(runtime.now().plus(Attendance.INTERVAL));
+      return Optional.of(runtime.now().plus(StaleRunCheck.INTERVAL));
     }
     ObjectNode status =
         ResourceJson.write(run.status())
@@ -250,12 +250,12 @@ public final class RecoveryRuns implements Capability {
                   Objects.requireNonNull(decision.decisionStatuses().get(userDecision.name()))));
     }
     return run.with(decision.next()).runningHooks().isEmpty()
-        ? observer.nextInventory(now).or(() -> Optional.of(now.plus(Attendance.INTERVAL)))
+        ? observer.nextInventory(now).or(() -> Optional.of(now.plus(StaleRunCheck.INTERVAL)))
         : Optional.of(now.plus(HOOK_INTERVAL));
   }
 
   private RunDecision decidePlan(Run run, List<UserDecision> answers, RunEffects outcomes) {
-    outcomes.readRoom(run);
+    outcomes.readCapacity(run);
     Map<String, HookState> jobs = hooks.read(run);
     return services
         .decisions()

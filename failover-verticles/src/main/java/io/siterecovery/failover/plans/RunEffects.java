@@ -6,7 +6,7 @@ import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.plan.Room;
+import io.siterecovery.failover.core.plan.TargetCapacity;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.RunEffect;
 import io.siterecovery.failover.view.facts.TypedKind;
@@ -43,7 +43,7 @@ final class RunEffects {
   final Map<String, String> rejected = new HashMap<>();
 
   final Map<RunEffect.Batch, List<String>> done = new HashMap<>();
-  Optional<Room> room = Optional.empty();
+  Optional<TargetCapacity> capacity = Optional.empty();
 
   private final DeploymentServices services;
   private final ResourceStore<FailoverSpec, FailoverStatus> failovers;
@@ -70,9 +70,9 @@ final class RunEffects {
         && Set.of(Reason.FORBIDDEN, Reason.INVALID, Reason.NOT_FOUND).contains(failure.reason());
   }
 
-  void readRoom(Run run) {
-    if (room.isEmpty() && run.needsRoom()) {
-      inBackground(run, () -> room = Optional.of(new TargetRoom(services, run).read()));
+  void readCapacity(Run run) {
+    if (capacity.isEmpty() && run.needsCapacity()) {
+      inBackground(run, () -> capacity = Optional.of(new CapacityReader(services, run).read()));
     }
   }
 
@@ -156,7 +156,7 @@ final class RunEffects {
     Suspensions vms = new Suspensions(services, run, batch.site());
     try {
       return switch (batch) {
-        case RunEffect.CheckTarget _ -> new TargetRoom(services, run).readAgain().problems();
+        case RunEffect.CheckTarget _ -> new CapacityReader(services, run).readAgain().problems();
         case RunEffect.SuspendVms(_, var names) -> vms.suspend(names);
         case RunEffect.ResumeVms(_, var names) -> vms.resume(names);
         case RunEffect.ResumeNamespaces(_, var namespaces) -> vms.resumeAll(namespaces);

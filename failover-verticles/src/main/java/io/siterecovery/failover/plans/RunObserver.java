@@ -133,7 +133,7 @@ final class RunObserver {
         jobs,
         Map.copyOf(outcomes.rejected),
         Map.copyOf(outcomes.done),
-        outcomes.room,
+        outcomes.capacity,
         group -> state(group, now),
         source(run.source(), now),
         otherRuns(run),

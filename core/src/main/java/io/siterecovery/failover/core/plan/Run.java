@@ -146,7 +146,7 @@ public record Run(String name, ObjectMeta meta, RecoveryRunSpec spec, RecoveryRu
   }
 
   /** Whether the next decision needs the target's capacity. */
-  public boolean needsRoom() {
+  public boolean needsCapacity() {
     return status.suspended() == null;
   }
 

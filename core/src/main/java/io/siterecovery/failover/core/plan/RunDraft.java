@@ -116,7 +116,7 @@ final class RunDraft {
         .suspended(suspended)
         .releasedAt(releasedAt)
         .warnings(warnings.isEmpty() ? null : List.copyOf(warnings))
-        .heartbeatAt(ended ? null : Attendance.heartbeat(run, now))
+        .heartbeatAt(ended ? null : StaleRunCheck.heartbeat(run, now))
         .needsConfirmation(needsConfirmation ? true : null)
         .reportVersion(ended ? RunReport.VERSION : null)
         .outcomes(outcomes.isEmpty() ? null : outcomes)

@@ -20,7 +20,7 @@ import java.util.function.Function;
  *     the site did not respond
  * @param rejected why a Failover, TestFailover or Job cannot be created, by its name
  * @param done the batches that this instance has carried out, each with what it could not do
- * @param room empty until the target has been read
+ * @param capacity empty until the target has been read
  * @param otherRuns those that have started and not ended
  * @param decisions the RecoveryDecisions for this run that have no status yet, oldest first
  */
@@ -31,7 +31,7 @@ public record RunObservation(
     Map<String, HookState> jobs,
     Map<String, String> rejected,
     Map<RunEffect.Batch, List<String>> done,
-    Optional<Room> room,
+    Optional<TargetCapacity> capacity,
     Function<GroupId, GroupState> groups,
     Source source,
     List<Run> otherRuns,

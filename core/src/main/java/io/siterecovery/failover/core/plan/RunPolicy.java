@@ -75,7 +75,7 @@ public final class RunPolicy {
   private final TestSteps copies;
   private final StageSteps stages;
   private final ActionSteps actions;
-  private final RoomSteps room;
+  private final CapacitySteps capacity;
   private final UserDecisions decisions;
   private final Overtaking overtaking;
 
@@ -87,7 +87,7 @@ public final class RunPolicy {
     this.copies = new TestSteps(draft, observed);
     this.stages = run.isTest() ? copies : groups;
     this.actions = new ActionSteps(draft, observed);
-    this.room = new RoomSteps(draft, observed);
+    this.capacity = new CapacitySteps(draft, observed);
     this.decisions = new UserDecisions(draft, actions);
     this.overtaking = new Overtaking(draft, observed, groups);
   }
@@ -98,7 +98,7 @@ public final class RunPolicy {
 
   private RunDecision decide() {
     draft.trackForce(observed.source());
-    Attendance.check(draft);
+    StaleRunCheck.check(draft);
     Map<String, RecoveryDecisionStatus> decisionStatuses = new LinkedHashMap<>();
     observed
         .decisions()
@@ -115,7 +115,7 @@ public final class RunPolicy {
       if (draft.failure == null) {
         return new RunDecision(decisions.status(), List.of(), decisionStatuses);
       }
-      Attendance.resume(draft);
+      StaleRunCheck.resume(draft);
     }
     stages.observe();
     actions.observe();
@@ -184,7 +184,7 @@ public final class RunPolicy {
       draft.refuse(
           "%s is unreachable, and a planned run requires both sites. If it is down, start an emergency run"
               .formatted(run.source()));
-    } else if (stages.check() && room.check()) {
+    } else if (stages.check() && capacity.check()) {
       checked();
     } else {
       draft.enter(Phase.CHECKING, "checking that every group can fail over to " + run.target());
@@ -225,7 +225,7 @@ public final class RunPolicy {
   }
 
   private void prepare() {
-    if (!actions.run(run.plan().stepsBeforeStop()) || !room.prepare()) {
+    if (!actions.run(run.plan().stepsBeforeStop()) || !capacity.prepare()) {
       waitIn(Phase.PREPARING, "preparing to stop the service on " + run.source());
     } else if (draft.failure != null) {
       draft.enter(Phase.ROLLING_BACK, "");
@@ -275,8 +275,8 @@ public final class RunPolicy {
       draft.steps().forEach(step -> draft.edit(step, edit -> edit.paused = false));
     }
     // An emergency starts its groups without waiting for room. Their pods wait instead.
-    if (run.isEmergency() && draft.failure == null && room.check()) {
-      room.suspend();
+    if (run.isEmergency() && draft.failure == null && capacity.check()) {
+      capacity.suspend();
     }
     for (Stage stage : run.plan().stages()) {
       if (!actions.run(stage.stepsBefore())
@@ -320,7 +320,7 @@ public final class RunPolicy {
       draft.enter(Phase.CLEANING_UP, "stopping " + Lists.names(actions.running()));
     } else if (run.isTest() && !copies.areKept() && !copies.areRemoved()) {
       draft.enter(Phase.CLEANING_UP, "removing the copies from " + run.target());
-    } else if (!run.isTest() && stages.notRecovered().isEmpty() && !room.resumeAtSource()) {
+    } else if (!run.isTest() && stages.notRecovered().isEmpty() && !capacity.resumeAtSource()) {
       draft.enter(Phase.CLEANING_UP, "restarting the suspended VMs on " + run.source());
     } else {
       if (copies.areKept()) {
@@ -351,7 +351,7 @@ public final class RunPolicy {
     boolean superseded = !RunConflicts.superseding(run, observed.otherRuns()).isEmpty();
     if (!superseded && stranded.stream().anyMatch(groups::isRestarting)) {
       rollingBack("waiting for " + Lists.names(stranded));
-    } else if (!superseded && !room.resume()) {
+    } else if (!superseded && !capacity.resume()) {
       rollingBack("restarting the suspended VMs on " + run.target());
     } else if (!actions.running().isEmpty()
         || (!superseded && stranded.isEmpty() && !afterRollback())) {

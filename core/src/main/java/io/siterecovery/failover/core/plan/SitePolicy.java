@@ -50,7 +50,7 @@ public final class SitePolicy {
     draft.trackForce(observed.source());
     // A plan's run that has committed asks for its own confirmation.
     if (plans.mayBeRefused() || ownGroups().anyMatch(step -> step.childUid() == null)) {
-      Attendance.check(draft);
+      StaleRunCheck.check(draft);
     }
     UserDecisions decisions = new UserDecisions(draft, new ActionSteps(draft, observed));
     Map<String, RecoveryDecisionStatus> decisionStatuses = new LinkedHashMap<>();
@@ -64,7 +64,7 @@ public final class SitePolicy {
       if (draft.failure == null) {
         return new RunDecision(decisions.status(), List.of(), decisionStatuses);
       }
-      Attendance.resume(draft);
+      StaleRunCheck.resume(draft);
     }
     if (draft.phase() == Phase.CHECKING && draft.failure != null) {
       draft.refuse(draft.failure);

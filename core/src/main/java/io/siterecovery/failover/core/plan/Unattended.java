@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Lets a run with {@code spec.unattended} go on where it would wait for a person, and records that
- * it did. A run that may have been restored from a backup still waits: see {@link Attendance}.
+ * it did. A run that may have been restored from a backup still waits: see {@link StaleRunCheck}.
  */
 final class Unattended {
 

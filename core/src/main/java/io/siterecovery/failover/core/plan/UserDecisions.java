@@ -68,7 +68,7 @@ public final class UserDecisions {
       case CONFIRM -> {
         draft.force = draft.force == null ? null : Force.CONFIRMED;
         if (draft.needsConfirmation) {
-          Attendance.resume(draft);
+          StaleRunCheck.resume(draft);
         } else {
           draft.reset(step);
         }

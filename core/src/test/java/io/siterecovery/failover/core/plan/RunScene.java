@@ -62,7 +62,7 @@ abstract class RunScene {
   final Map<RunEffect.Batch, List<String>> done = new LinkedHashMap<>();
   final List<RunEffect.StartHook> started = new ArrayList<>();
   boolean sitesRespond = true;
-  Optional<Room> room = Optional.of(Room.EMPTY);
+  Optional<TargetCapacity> capacity = Optional.of(TargetCapacity.EMPTY);
   boolean listed = true;
   boolean bothSites = true;
   String planStatus = "{}";
@@ -152,7 +152,7 @@ abstract class RunScene {
                             job -> job, job -> jobs.getOrDefault(job, new HookState.Missing()))),
                 rejected,
                 done,
-                room,
+                capacity,
                 this::state,
                 source,
                 others,
@@ -206,7 +206,7 @@ abstract class RunScene {
               job,
               new HookState.Found(
                   job, "run", ProbeState.RUNNING, false, true, Optional.empty(), true));
-      case RunEffect.CheckTarget check -> done.put(check, room.orElseThrow().problems());
+      case RunEffect.CheckTarget check -> done.put(check, capacity.orElseThrow().problems());
       case RunEffect.Batch batch -> done.put(batch, List.of());
     }
   }

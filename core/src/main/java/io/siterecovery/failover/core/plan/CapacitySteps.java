@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Objects;
 
 /** Checks the target's capacity, suspends VMs there, and restarts them. */
-final class RoomSteps {
+final class CapacitySteps {
 
   private final RunDraft draft;
   private final Run run;
   private final RunObservation observed;
 
-  RoomSteps(RunDraft draft, RunObservation observed) {
+  CapacitySteps(RunDraft draft, RunObservation observed) {
     this.draft = draft;
     this.run = draft.run;
     this.observed = observed;
@@ -21,14 +21,14 @@ final class RoomSteps {
 
   /** Returns whether the target is checked. An obstacle ends any run but an emergency. */
   boolean check() {
-    if (draft.suspended == null && observed.room().isPresent()) {
-      StartCheck check = observed.room().get().check();
+    if (draft.suspended == null && observed.capacity().isPresent()) {
+      StartCheck check = observed.capacity().get().check();
       draft.suspended = check.suspend();
       check.remarks(run.target().name()).forEach(draft::warn);
       // The dry runs of a planned run's groups have waited for temporary obstacles to clear.
       boolean waited = !run.isEmergency() && !run.isTest();
       lacks(
-          Room.problems(
+          TargetCapacity.problems(
               check.obstacles().stream().filter(one -> !(waited && one.isTemporary())).toList()));
       if (run.isDryRun() && !check.suspend().isEmpty()) {
         draft.warn("a run would suspend " + Lists.first(check.suspend(), ", "));

@@ -12,9 +12,9 @@ import java.util.List;
  *
  * @param stages the VMs that have to start, by stage
  */
-public record Room(Nodes nodes, Usage usage, List<List<Demand>> stages) {
+public record TargetCapacity(Nodes nodes, Usage usage, List<List<Demand>> stages) {
 
-  public static final Room EMPTY = new Room(Nodes.UNKNOWN, Usage.UNREAD, List.of());
+  public static final TargetCapacity EMPTY = new TargetCapacity(Nodes.UNKNOWN, Usage.UNREAD, List.of());
 
   StartCheck check() {
     return StartCheck.of(nodes, usage, stages);

@@ -12,7 +12,7 @@ import java.util.Set;
  * gone on or were cancelled, and nothing in it says so. Such a run must not start hooks or
  * failovers without a confirmation. The same holds after a long outage of the control plane.
  */
-public final class Attendance {
+public final class StaleRunCheck {
 
   /** How often an unfinished run must be reconciled. */
   public static final Duration INTERVAL = Duration.ofMinutes(1);
@@ -61,5 +61,5 @@ public final class Attendance {
         .forEach(step -> draft.edit(step, edit -> edit.paused = false));
   }
 
-  private Attendance() {}
+  private StaleRunCheck() {}
 }

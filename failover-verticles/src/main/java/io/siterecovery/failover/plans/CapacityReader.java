@@ -10,7 +10,7 @@ import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.Room;
+import io.siterecovery.failover.core.plan.TargetCapacity;
 import io.siterecovery.failover.core.plan.Run;
 import io.siterecovery.failover.core.plan.SiteObjectName;
 import io.siterecovery.model.RecoveryPlanSpec;
@@ -22,29 +22,29 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads a run's target, and what the run's VMs need of it. */
-record TargetRoom(DeploymentServices services, Run run) {
+record CapacityReader(DeploymentServices services, Run run) {
 
   /** Includes the VMs that the run may suspend. */
-  Room read() {
+  TargetCapacity read() {
     Usage usage = usage();
     RecoveryPlanSpec.Suspend allowed = run.plan().suspend();
     if (allowed == null || run.isTest()) {
-      return room(usage);
+      return capacity(usage);
     }
     try {
-      return room(
+      return capacity(
           usage.withSuspendable(
               new Suspensions(services, run, run.target())
                   .offered(allowed.namespaces()).stream().map(SiteObjectName::toString).toList()));
     } catch (KubernetesFailure failure) {
       // Any of the pods might have made room.
-      return room(usage.withoutPods("the VMs to suspend cannot be read: " + failure.message()));
+      return capacity(usage.withoutPods("the VMs to suspend cannot be read: " + failure.message()));
     }
   }
 
   /** Counts on no other VMs to stop than those that the run has chosen. */
-  Room readAgain() {
-    return room(usage().withSuspendable(run.suspended()));
+  TargetCapacity readAgain() {
+    return capacity(usage().withSuspendable(run.suspended()));
   }
 
   /** The copies of a test run in a namespace of their own. */
@@ -77,8 +77,8 @@ record TargetRoom(DeploymentServices services, Run run) {
         services.views().observe(group, services.runtime().instanceId(), services.runtime().now()));
   }
 
-  private Room room(Usage usage) {
-    return new Room(
+  private TargetCapacity capacity(Usage usage) {
+    return new TargetCapacity(
         services.views().nodes(run.target()),
         usage,
         run.plan().stages().stream().map(this::demands).toList());

@@ -6,7 +6,7 @@ import io.siterecovery.failover.core.plan.RunObservation.Source;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import org.junit.jupiter.api.Test;
 
-class AttendanceTest extends RunScene {
+class StaleRunCheckTest extends RunScene {
 
   @Test
   void a_run_from_an_old_backup_starts_nothing_until_it_is_confirmed() {

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class RoomTest extends RunScene {
+class TargetCapacityTest extends RunScene {
 
   /** A VM that may be suspended fills node a, and the database needs all of that node. */
-  private static Room room(long freeOnB) {
+  private static TargetCapacity capacity(long freeOnB) {
     Map<String, Long> large = Map.of("memory", 4 * Sites.GIB);
-    return new Room(
+    return new TargetCapacity(
         Sites.nodes(Map.of("a", Sites.node(4), "b", Sites.node(freeOnB))),
         new Usage(
             Map.of("a", large),
@@ -27,10 +27,10 @@ class RoomTest extends RunScene {
 
   @Test
   void an_obstacle_that_appears_after_the_first_check_ends_the_run_before_anything_stops() {
-    room = Optional.of(room(2));
+    capacity = Optional.of(capacity(2));
     done.put(
         new RunEffect.CheckTarget(WEST),
-        new Room(Sites.nodes(Map.of("a", Sites.cordoned())), Usage.UNREAD, room(2).stages())
+        new TargetCapacity(Sites.nodes(Map.of("a", Sites.cordoned())), Usage.UNREAD, capacity(2).stages())
             .problems());
     startPlanned();
 
@@ -42,7 +42,7 @@ class RoomTest extends RunScene {
 
   @Test
   void a_shortfall_refuses_a_planned_run_which_then_suspends_nothing() {
-    room = Optional.of(room(0));
+    capacity = Optional.of(capacity(0));
 
     startPlanned();
 
@@ -55,11 +55,11 @@ class RoomTest extends RunScene {
 
   @Test
   void an_emergency_waits_neither_for_the_check_nor_for_room() {
-    room = Optional.empty();
+    capacity = Optional.empty();
     start("'type':'emergency'");
     assertThat(progress()).isEqualTo("Recovering: Running Pending");
 
-    room = Optional.of(room(0));
+    capacity = Optional.of(capacity(0));
     reconcile();
 
     assertThat(done).containsOnlyKeys(new RunEffect.SuspendVms(WEST, List.of("ci/large")));
@@ -71,7 +71,7 @@ class RoomTest extends RunScene {
 
   @Test
   void a_vm_that_cannot_be_suspended_ends_the_run_before_anything_stops() {
-    room = Optional.of(room(2));
+    capacity = Optional.of(capacity(2));
     done.put(
         new RunEffect.SuspendVms(WEST, List.of("ci/large")),
         List.of("VM ci/large may no longer be suspended"));
