@@ -13,7 +13,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.group.status.EditFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.plan.SiteObjectName;
+import io.siterecovery.failover.core.plan.model.SiteObjectName;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;

@@ -3,7 +3,7 @@ package io.siterecovery.failover.failovers;
 import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.plan.ChildFailover;
+import io.siterecovery.failover.core.plan.run.ChildFailover;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.Change;

@@ -1,8 +1,8 @@
 package io.siterecovery.failover.plans;
 
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.plan.Hook;
-import io.siterecovery.failover.core.plan.HookChecks;
+import io.siterecovery.failover.core.plan.model.Hook;
+import io.siterecovery.failover.core.plan.resolve.HookChecks;
 import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanStatus;

@@ -9,14 +9,14 @@ import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.network.NetworkPolicy;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.plan.Hook;
-import io.siterecovery.failover.core.plan.HookChecks;
-import io.siterecovery.failover.core.plan.HookJob;
-import io.siterecovery.failover.core.plan.HookState;
-import io.siterecovery.failover.core.plan.HookTraffic;
-import io.siterecovery.failover.core.plan.Run;
-import io.siterecovery.failover.core.plan.RunEffect;
-import io.siterecovery.failover.core.plan.SiteObjectName;
+import io.siterecovery.failover.core.plan.hook.HookJob;
+import io.siterecovery.failover.core.plan.hook.HookTraffic;
+import io.siterecovery.failover.core.plan.model.Hook;
+import io.siterecovery.failover.core.plan.model.HookState;
+import io.siterecovery.failover.core.plan.model.Run;
+import io.siterecovery.failover.core.plan.model.RunEffect;
+import io.siterecovery.failover.core.plan.model.SiteObjectName;
+import io.siterecovery.failover.core.plan.resolve.HookChecks;
 import io.siterecovery.failover.core.testfailover.network.ProbeRoute;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryPlanSpec;
@@ -250,7 +250,7 @@ final class HookJobs {
             job.name(),
             JsonPatch.create()
                 .test("/metadata/uid", stop.uid())
-                .add("/spec/activeDeadlineSeconds", HookJob.STOP_DEADLINE_SECONDS));
+                .add("/spec/activeDeadlineSeconds", Hook.STOP_DEADLINE_SECONDS));
   }
 
   /** The Jobs of the hooks that are running. One that cannot be read has no entry. */

@@ -6,7 +6,7 @@ import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.plan.MeasuredLossPolicy;
+import io.siterecovery.failover.core.plan.run.MeasuredLossPolicy;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.facts.Change;

@@ -5,7 +5,7 @@ import static io.vertx.core.Future.await;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.HookChecks;
+import io.siterecovery.failover.core.plan.resolve.HookChecks;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.ResourceKind;
 import io.vertx.core.Future;

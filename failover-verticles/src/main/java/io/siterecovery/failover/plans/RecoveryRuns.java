@@ -9,16 +9,15 @@ import io.siterecovery.failover.adapter.ResourceStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.plan.StaleRunCheck;
-import io.siterecovery.failover.core.plan.HookChecks;
-import io.siterecovery.failover.core.plan.HookState;
-import io.siterecovery.failover.core.plan.Run;
-import io.siterecovery.failover.core.plan.RunDecision;
-import io.siterecovery.failover.core.plan.RunEffect;
-import io.siterecovery.failover.core.plan.RunObservation.UserDecision;
-import io.siterecovery.failover.core.plan.RunStart;
-import io.siterecovery.failover.core.plan.SitePolicy;
-import io.siterecovery.failover.core.plan.UserDecisions;
+import io.siterecovery.failover.core.plan.model.HookState;
+import io.siterecovery.failover.core.plan.model.Run;
+import io.siterecovery.failover.core.plan.model.RunDecision;
+import io.siterecovery.failover.core.plan.model.RunEffect;
+import io.siterecovery.failover.core.plan.model.RunObservation.UserDecision;
+import io.siterecovery.failover.core.plan.resolve.HookChecks;
+import io.siterecovery.failover.core.plan.run.RunStart;
+import io.siterecovery.failover.core.plan.run.SitePolicy;
+import io.siterecovery.failover.core.plan.run.UserDecisions;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.runtime.ChangeWindow;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -179,7 +178,7 @@ public final class RecoveryRuns implements Capability {
             .carryOut(run, new RunEffect.ResumeVms(run.target(), run.suspended()));
     if (!problems.isEmpty()) {
       reports.notReleased(run, problems, runtime.now());
-      return Optional.of(runtime.now().plus(StaleRunCheck.INTERVAL));
+      return Optional.of(runtime.now().plus(Run.HEARTBEAT_INTERVAL));
     }
     ObjectNode status =
         ResourceJson.write(run.status())
@@ -250,7 +249,7 @@ public final class RecoveryRuns implements Capability {
                   Objects.requireNonNull(decision.decisionStatuses().get(userDecision.name()))));
     }
     return run.with(decision.next()).runningHooks().isEmpty()
-        ? observer.nextInventory(now).or(() -> Optional.of(now.plus(StaleRunCheck.INTERVAL)))
+        ? observer.nextInventory(now).or(() -> Optional.of(now.plus(Run.HEARTBEAT_INTERVAL)))
         : Optional.of(now.plus(HOOK_INTERVAL));
   }
 

@@ -7,7 +7,7 @@ import io.siterecovery.events.operation.RecoveryRunDecided;
 import io.siterecovery.events.operation.RecoveryRunEnded;
 import io.siterecovery.events.operation.RecoveryRunStep;
 import io.siterecovery.failover.adapter.KubernetesEvents;
-import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.model.Run;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Phase;

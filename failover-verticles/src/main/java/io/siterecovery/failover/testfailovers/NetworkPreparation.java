@@ -9,7 +9,7 @@ import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.model.Run;
 import io.siterecovery.failover.core.testfailover.network.NetworkCheck;
 import io.siterecovery.failover.core.testfailover.network.NetworkSelection;
 import io.siterecovery.failover.core.testfailover.network.OneNode;

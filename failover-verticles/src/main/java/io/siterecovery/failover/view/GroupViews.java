@@ -18,7 +18,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.plan.SiteObjectName;
+import io.siterecovery.failover.core.plan.model.SiteObjectName;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.status.Diagnosis;

@@ -18,7 +18,7 @@ import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.SiteObjectName;
+import io.siterecovery.failover.core.plan.model.SiteObjectName;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.view;
 
-import io.siterecovery.failover.core.plan.Run;
+import io.siterecovery.failover.core.plan.model.Run;
 import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.RecoveryRunSpec;
 import io.siterecovery.model.RecoveryRunStatus;

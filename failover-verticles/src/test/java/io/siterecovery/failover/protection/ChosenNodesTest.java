@@ -22,7 +22,7 @@ import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.plan.SiteObjectName;
+import io.siterecovery.failover.core.plan.model.SiteObjectName;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;

@@ -229,7 +229,10 @@ class DefinitionsE2E {
             () ->
                 assertThat(
                         in.quorum.field(
-                            "groupownership", NAMESPACE + ".group-6", "dr-prod", "{.spec.holder.at}"))
+                            "groupownership",
+                            NAMESPACE + ".group-6",
+                            "dr-prod",
+                            "{.spec.holder.at}"))
                     .isEmpty());
     assertThat(field(in.primary, "cm", "site-recovery-fence", "{.data}")).contains(first, second);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.core.definition.DefinitionPolicy.Step;
-import io.siterecovery.failover.core.plan.PrivateCa;
+import io.siterecovery.failover.core.plan.hook.PrivateCa;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy.Adaptation;
