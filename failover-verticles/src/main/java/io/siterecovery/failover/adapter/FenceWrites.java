@@ -43,8 +43,8 @@ public final class FenceWrites {
       Map<String, String> desired,
       Promise<Void> done) {
 
-    boolean isStillValid(Map<String, String> claims) {
-      return vms.stream().allMatch(vm -> Objects.equals(observed.get(vm), claims.get(vm)));
+    boolean isStillValid(Map<String, String> tokens) {
+      return vms.stream().allMatch(vm -> Objects.equals(observed.get(vm), tokens.get(vm)));
     }
   }
 
@@ -63,9 +63,9 @@ public final class FenceWrites {
       String namespace,
       Optional<FenceFact> observed,
       Set<String> vms,
-      String claim) {
+      String token) {
     Map<String, String> wanted = new TreeMap<>();
-    vms.forEach(vm -> wanted.put(vm, claim));
+    vms.forEach(vm -> wanted.put(vm, token));
     return write(
         new FenceRef(cluster, namespace),
         new PendingChange(
@@ -99,11 +99,11 @@ public final class FenceWrites {
             ResourceKind.CONFIG_MAP,
             ref.namespace(),
             ApiGroups.FENCE);
-    Map<String, String> claims = fence.map(FenceFact::claims).orElse(Map.of());
+    Map<String, String> tokens = fence.map(FenceFact::claims).orElse(Map.of());
     Set<String> taken = new HashSet<>();
     List<PendingChange> now = new ArrayList<>();
     for (PendingChange change : changes) {
-      if (change.isStillValid(claims) && change.vms().stream().noneMatch(taken::contains)) {
+      if (change.isStillValid(tokens) && change.vms().stream().noneMatch(taken::contains)) {
         taken.addAll(change.vms());
         now.add(change);
       } else {
@@ -136,8 +136,8 @@ public final class FenceWrites {
   }
 
   private Future<?> create(FenceRef ref, List<PendingChange> changes) {
-    Map<String, String> claims = new TreeMap<>();
-    changes.forEach(change -> claims.putAll(change.desired()));
+    Map<String, String> tokens = new TreeMap<>();
+    changes.forEach(change -> tokens.putAll(change.desired()));
     return ports
         .cluster(ref.cluster().name())
         .create(
@@ -147,7 +147,7 @@ public final class FenceWrites {
                 ref.namespace(),
                 ApiGroups.FENCE,
                 Map.of(),
-                Map.of("data", claims)))
+                Map.of("data", tokens)))
         .onSuccess(response -> updateView(ref, response));
   }
 
@@ -160,17 +160,17 @@ public final class FenceWrites {
     for (PendingChange change : changes) {
       added.putAll(change.desired());
       for (String vm : change.vms()) {
-        String claim = fence.claims().get(vm);
-        if (!change.desired().containsKey(vm) && claim != null) {
+        String token = fence.claims().get(vm);
+        if (!change.desired().containsKey(vm) && token != null) {
           String path = "/data/" + JsonPatch.escape(vm);
-          patch.test(path, claim).remove(path);
+          patch.test(path, token).remove(path);
         }
       }
     }
     if (fence.claims().isEmpty() && !added.isEmpty()) {
       patch.add("/data", added);
     } else {
-      added.forEach((vm, claim) -> patch.add("/data/" + JsonPatch.escape(vm), claim));
+      added.forEach((vm, token) -> patch.add("/data/" + JsonPatch.escape(vm), token));
     }
     return ResponseFacts.evictIfNotFound(
             view,

@@ -47,9 +47,9 @@ public final class ResponseFacts {
   }
 
   static FenceFact fence(GenericKubernetesResource response) {
-    Map<String, String> claims = new LinkedHashMap<>();
-    part(response, "data").properties().forEach(e -> claims.put(e.getKey(), e.getValue().asText()));
-    return new FenceFact(meta(response), claims);
+    Map<String, String> tokens = new LinkedHashMap<>();
+    part(response, "data").properties().forEach(e -> tokens.put(e.getKey(), e.getValue().asText()));
+    return new FenceFact(meta(response), tokens);
   }
 
   /**

@@ -137,12 +137,12 @@ public final class NodeTaints {
 
   private static List<Instance> joined(
       List<GenericKubernetesResource> vms, List<GenericKubernetesResource> instances, Own own) {
-    Map<String, FencingToken> claims = new HashMap<>();
+    Map<String, FencingToken> tokens = new HashMap<>();
     for (GenericKubernetesResource vm : vms) {
       Map<String, String> annotations = vm.getMetadata().getAnnotations();
       Optional.ofNullable(annotations == null ? null : annotations.get(ApiGroups.CLAIM))
           .flatMap(FencingToken::parse)
-          .ifPresent(token -> claims.put(key(vm), token));
+          .ifPresent(token -> tokens.put(key(vm), token));
     }
     List<Instance> joined = new ArrayList<>();
     for (GenericKubernetesResource instance : instances) {
@@ -155,7 +155,7 @@ public final class NodeTaints {
       joined.add(
           new Instance(
               node.isEmpty() ? Optional.empty() : Optional.of(node),
-              Optional.ofNullable(claims.get(key(instance))),
+              Optional.ofNullable(tokens.get(key(instance))),
               own.memberOf()
                   .apply(instance.getMetadata().getNamespace(), instance.getMetadata().getName())));
     }

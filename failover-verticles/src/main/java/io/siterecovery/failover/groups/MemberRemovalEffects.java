@@ -86,7 +86,7 @@ public final class MemberRemovalEffects {
           requireOriginal(group, copies)
               .compose(_ -> delete(copies.at(), copies.unused(inUse)))
               .compose(_ -> delete(copies.at(), List.of(copies.vm())));
-      case MemberRemoval.Step.Unclaim(var at, var vm, var observed, var retained) ->
+      case MemberRemoval.Step.RemoveToken(var at, var vm, var observed, var retained) ->
           Future.join(retained.stream().map(volume -> restoreReclaimPolicy(at, volume)).toList())
               .transform(_ -> removeAffinity(group, at, vm, observed))
               .compose(left -> removeFencingToken(group, at, vm, left));

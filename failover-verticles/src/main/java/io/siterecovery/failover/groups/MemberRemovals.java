@@ -191,7 +191,7 @@ public final class MemberRemovals implements Capability {
     return switch (step) {
       case Step.Hold h -> "fence and halt on " + h.at();
       case Step.Delete d -> "delete the synced resources of " + d.vm().name() + " on " + d.at();
-      case Step.Unclaim u -> "remove the fencing token from " + u.vm() + " on " + u.at();
+      case Step.RemoveToken t -> "remove the fencing token from " + t.vm() + " on " + t.at();
       case Step.Unfence u -> "unfence " + u.vms() + " on " + u.at();
       case Step.UnfenceLast u -> "unfence " + u.vms() + " on " + u.at();
       case Step.ForgetLeftBehind f -> "clear the not-recovered state of " + f.vms();

@@ -101,7 +101,7 @@ class MissedDeletionsTest {
         vm,
         () ->
             departures.execute(
-                GROUP, new MemberRemoval.Step.Unclaim(WEST, "db", vm, List.of()), Set.of()));
+                GROUP, new MemberRemoval.Step.RemoveToken(WEST, "db", vm, List.of()), Set.of()));
   }
 
   @Test

@@ -68,7 +68,7 @@ class LimitsTest {
   @Test
   void protected_groups_stay_protected_above_a_lowered_limit() {
     holds(WEB, "a", "b", "c", "d");
-    claimed(TARGET, WEB, "a");
+    withToken(TARGET, WEB, "a");
     stands("a");
     assertThat(members(observed(WEB))).containsExactly("a", "b", "c", "d");
     assertThat(observed(WEB).restrictions().refusesMembers()).isEmpty();
@@ -109,7 +109,7 @@ class LimitsTest {
   private void holds(GroupId group, String... vms) {
     owns(group, HELD);
     defines(group, vms);
-    claimed(SOURCE, group, vms);
+    withToken(SOURCE, group, vms);
   }
 
   private void owns(GroupId group, Ownership ownership) {
@@ -142,10 +142,10 @@ class LimitsTest {
             nothing()));
   }
 
-  private void claimed(ClusterId site, GroupId group, String... vms) {
-    String claim = HELD.fencingToken("prod", group).toString();
+  private void withToken(ClusterId site, GroupId group, String... vms) {
+    String token = HELD.fencingToken("prod", group).toString();
     for (String vm : vms) {
-      machine(site, vm, Map.of(ApiGroups.CLAIM, claim));
+      machine(site, vm, Map.of(ApiGroups.CLAIM, token));
     }
   }
 

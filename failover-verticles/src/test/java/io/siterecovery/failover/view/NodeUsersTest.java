@@ -39,9 +39,9 @@ class NodeUsersTest {
   }
 
   private void running(String vm, GroupId group, String node, String phase) {
-    String claim = "prod/" + group.ownershipName() + "/1/1";
+    String token = "prod/" + group.ownershipName() + "/1/1";
     ObjectMeta meta =
-        new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of(ApiGroups.CLAIM, claim));
+        new ObjectMeta("u", "1", 1, Instant.EPOCH, null, Map.of(ApiGroups.CLAIM, token));
     put(
         ResourceKind.VIRTUAL_MACHINE,
         vm,

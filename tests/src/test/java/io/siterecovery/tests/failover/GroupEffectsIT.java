@@ -106,7 +106,7 @@ class GroupEffectsIT {
   void changes_during_a_write_are_sent_together_in_the_next() {
     server.faults().add(new Match("create", "configmaps"), late());
     run(() -> Future.all(fence(FIRST, "a"), fence(FIRST, "b"), fence(FIRST, "c")));
-    assertThat(claims()).isEqualTo(Map.of("a", FIRST, "b", FIRST, "c", FIRST));
+    assertThat(tokens()).isEqualTo(Map.of("a", FIRST, "b", FIRST, "c", FIRST));
     assertThat(writes()).containsExactly("create", "patch");
   }
 
@@ -114,7 +114,7 @@ class GroupEffectsIT {
   void an_update_for_vms_whose_fence_has_changed_meanwhile_is_dropped() {
     server.faults().add(new Match("create", "configmaps"), late());
     run(() -> Future.all(fence(SECOND, "a"), fence(FIRST, "a"), fence(FIRST, "b")));
-    assertThat(claims()).isEqualTo(Map.of("a", SECOND, "b", FIRST));
+    assertThat(tokens()).isEqualTo(Map.of("a", SECOND, "b", FIRST));
   }
 
   @Test
@@ -122,10 +122,10 @@ class GroupEffectsIT {
     run(() -> fence(FIRST, "a", "b"));
     FenceFact observed = fence().orElseThrow();
     run(() -> unfence(observed, "a"));
-    assertThat(claims()).isEqualTo(Map.of("b", FIRST));
+    assertThat(tokens()).isEqualTo(Map.of("b", FIRST));
     run(() -> fence(SECOND, "b"));
     run(() -> unfence(observed, "b"));
-    assertThat(claims()).isEqualTo(Map.of("b", SECOND));
+    assertThat(tokens()).isEqualTo(Map.of("b", SECOND));
   }
 
   @Test
@@ -141,7 +141,7 @@ class GroupEffectsIT {
     FenceFact stale = fence().orElseThrow();
     assertThat(reason(() -> unfence(stale, "a"))).isEqualTo(Reason.CONFLICT);
     assertThat(reason(() -> fence(FIRST, "b"))).isEqualTo(Reason.CONFLICT);
-    assertThat(claims()).isEqualTo(Map.of("a", SECOND));
+    assertThat(tokens()).isEqualTo(Map.of("a", SECOND));
   }
 
   @Test
@@ -158,7 +158,7 @@ class GroupEffectsIT {
                   .compose(f -> waiting.map(f));
             });
     assertThat(failed).isTrue();
-    assertThat(claims()).isEqualTo(Map.of("a", FIRST, "c", FIRST));
+    assertThat(tokens()).isEqualTo(Map.of("a", FIRST, "c", FIRST));
   }
 
   @Test
@@ -174,8 +174,8 @@ class GroupEffectsIT {
     return new Fault.Latency(Duration.ofMillis(200));
   }
 
-  private Future<?> fence(FencingToken claim, String... vms) {
-    return effects.execute(GROUP, new GroupEffect.Fence(CLUSTER, fence(), Set.of(vms), claim));
+  private Future<?> fence(FencingToken token, String... vms) {
+    return effects.execute(GROUP, new GroupEffect.Fence(CLUSTER, fence(), Set.of(vms), token));
   }
 
   private Future<?> unfence(FenceFact observed, String... vms) {
@@ -188,7 +188,7 @@ class GroupEffectsIT {
         FenceFact.class, CLUSTER.name(), ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE);
   }
 
-  private Map<String, FencingToken> claims() {
+  private Map<String, FencingToken> tokens() {
     GenericKubernetesResource fence =
         run(() -> cluster.get(ResourceKind.CONFIG_MAP, NAMESPACE, ApiGroups.FENCE)).orElseThrow();
     Map<?, ?> data =

@@ -156,7 +156,7 @@ class RandomFaultsE2E {
       List<String> broken = new ArrayList<>(VmHistories.onBothSites(primary, dr));
       in.world.drbd().doubleUses().forEach(use -> broken.add(use.toString()));
       for (KubernetesApiServer site : List.of(primary, dr)) {
-        broken.addAll(VmHistories.olderClaims(site));
+        broken.addAll(VmHistories.olderTokens(site));
         broken.addAll(VmHistories.neverDone(site));
         broken.addAll(VmHistories.startedWithoutHolding(site, quorum));
       }

@@ -98,7 +98,7 @@ class TwoClustersE2E {
   /** Starts the group with kubectl alone, as the runbook of earlier releases said. */
   private static void startByHand(FailoverWorld in) {
     in.primary.ok("delete", "validatingadmissionpolicybinding", "site-recovery-fence-operator");
-    String[] claim =
+    String[] token =
         in.primary
             .ok(
                 "get",
@@ -109,7 +109,7 @@ class TwoClustersE2E {
                 "-o",
                 "jsonpath={.metadata.annotations.siterecovery\\.trilio\\.io/claim}")
             .split("/", 4);
-    long epoch = Long.parseLong(claim[2]) + 100;
+    long epoch = Long.parseLong(token[2]) + 100;
     boolean isSwitch =
         !in.primary
             .ok("get", "vm", "shop", "-n", NAMESPACE, "-o", "jsonpath={.spec.running}")
@@ -124,8 +124,8 @@ class TwoClustersE2E {
         "-p",
         "{\"metadata\": {\"annotations\": {\"siterecovery.trilio.io/claim\": \"%s/%s/%d/1\"}}, \"spec\": {%s}}"
             .formatted(
-                claim[0],
-                claim[1],
+                token[0],
+                token[1],
                 epoch,
                 isSwitch ? "\"running\": true" : "\"runStrategy\": \"Always\""));
   }

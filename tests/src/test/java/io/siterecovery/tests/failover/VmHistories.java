@@ -64,8 +64,8 @@ final class VmHistories {
     return both;
   }
 
-  /** I4: a VM that has seen a claim never sees an older one. */
-  static List<String> olderClaims(KubernetesApiServer site) {
+  /** I4: a VM that has seen a fencing token never sees an older one. */
+  static List<String> olderTokens(KubernetesApiServer site) {
     Map<String, FencingToken> highest = new HashMap<>();
     List<String> older = new ArrayList<>();
     for (HistoryEntry entry : site.history()) {
@@ -80,10 +80,10 @@ final class VmHistories {
           entry.object().path("metadata").path("annotations").path(ApiGroups.CLAIM).asText();
       FencingToken.parse(written)
           .ifPresent(
-              claim -> {
-                FencingToken before = highest.put(shown(entry), claim);
-                if (before != null && before.isHigherThan(claim)) {
-                  older.add(site.name() + ": " + shown(entry) + " " + claim);
+              token -> {
+                FencingToken before = highest.put(shown(entry), token);
+                if (before != null && before.isHigherThan(token)) {
+                  older.add(site.name() + ": " + shown(entry) + " " + token);
                 }
               });
     }
@@ -123,8 +123,8 @@ final class VmHistories {
 
   private static boolean isHeld(
       HistoryEntry vm, KubernetesApiServer site, List<HistoryEntry> ownerships) {
-    String claim = vm.object().path("metadata").path("annotations").path(ApiGroups.CLAIM).asText();
-    return FencingToken.parse(claim)
+    String token = vm.object().path("metadata").path("annotations").path(ApiGroups.CLAIM).asText();
+    return FencingToken.parse(token)
         .flatMap(
             c ->
                 ownerships.stream()

@@ -284,21 +284,21 @@ class GroupBootOrderTest {
   }
 
   private Site site(ClusterId cluster, Map<String, Vm> vms, ProtectionGroupSpec spec) {
-    String claim = marked.fencingToken("prod", GROUP).toString();
+    String token = marked.fencingToken("prod", GROUP).toString();
     boolean fenced = !ownership.owner().isAt(cluster);
     Map<String, String> fence = new HashMap<>();
-    vms.keySet().forEach(vm -> fence.put(vm, claim));
+    vms.keySet().forEach(vm -> fence.put(vm, token));
     return new Site(
         cluster,
         true,
         true,
         Optional.of(new Copy(meta(Map.of()), spec, NO_STATUS)),
-        vms.entrySet().stream().map(e -> member(e.getKey(), e.getValue(), claim)).toList(),
+        vms.entrySet().stream().map(e -> member(e.getKey(), e.getValue(), token)).toList(),
         fenced ? Optional.of(new FenceFact(meta(Map.of()), fence)) : Optional.empty(),
         Optional.of(true));
   }
 
-  private static Member member(String name, Vm state, String claim) {
+  private static Member member(String name, Vm state, String token) {
     boolean halted = Set.of(Vm.OFF, Vm.TOLD_TO_STOP).contains(state);
     boolean agent = state == Vm.AGENT_ANSWERS;
     boolean runs = Set.of(Vm.RUNS, Vm.READY, Vm.AGENT_ANSWERS, Vm.TOLD_TO_STOP).contains(state);
@@ -307,7 +307,7 @@ class GroupBootOrderTest {
         name,
         Optional.of(
             new VirtualMachineFact(
-                meta(Map.of(ApiGroups.CLAIM, claim)),
+                meta(Map.of(ApiGroups.CLAIM, token)),
                 !halted,
                 null,
                 List.of(),

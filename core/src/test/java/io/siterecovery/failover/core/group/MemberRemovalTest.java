@@ -66,7 +66,8 @@ class MemberRemovalTest {
         new ManagedObject(ResourceKind.VIRTUAL_MACHINE, GROUP.namespace(), "vm", "u");
     assertThat(steps()).containsExactly(new Step.Delete(TARGET, vm, List.of(DISK)));
     there = member(false, false, false, false);
-    assertThat(steps()).containsExactly(new Step.Unclaim(SOURCE, "vm", here.vm().orElseThrow()));
+    assertThat(steps())
+        .containsExactly(new Step.RemoveToken(SOURCE, "vm", here.vm().orElseThrow()));
     leaving = false;
     fencedAndGone = Set.of("vm");
     assertThat(steps())
@@ -84,7 +85,7 @@ class MemberRemovalTest {
   @Test
   void a_vm_that_failed_over_while_its_site_was_down_is_fenced_and_halted_there_first() {
     grantedWhileTheSourceWasLost();
-    here = withClaim(here, ownership.fencingToken("prod", GROUP).toString());
+    here = withToken(here, ownership.fencingToken("prod", GROUP).toString());
     Step.Hold hold = (Step.Hold) steps().getFirst();
     assertThat(steps()).hasSize(1);
     assertThat(hold.effects())
@@ -93,7 +94,8 @@ class MemberRemovalTest {
         .anyMatch(e -> e instanceof GroupEffect.PatchVm p && p.power() == GroupEffect.Power.STOP);
     fenced = true;
     there = member(true, false, false, false);
-    assertThat(steps()).containsExactly(new Step.Unclaim(TARGET, "vm", here.vm().orElseThrow()));
+    assertThat(steps())
+        .containsExactly(new Step.RemoveToken(TARGET, "vm", here.vm().orElseThrow()));
   }
 
   @Test
@@ -105,10 +107,10 @@ class MemberRemovalTest {
   @Test
   void a_vm_without_a_token_is_halted_at_the_returning_site_only_if_it_has_failed_over() {
     grantedWhileTheSourceWasLost();
-    there = withClaim(there, "");
+    there = withToken(there, "");
     assertThat(steps()).noneMatch(Step.Hold.class::isInstance);
 
-    here = withClaim(here, ownership.fencingToken("prod", GROUP).toString());
+    here = withToken(here, ownership.fencingToken("prod", GROUP).toString());
     assertThat(((Step.Hold) steps().getFirst()).effects())
         .allMatch(effect -> effect.site().equals(Optional.of(SOURCE)))
         .hasExactlyElementsOfTypes(GroupEffect.PatchVm.class, GroupEffect.Fence.class);
@@ -120,7 +122,8 @@ class MemberRemovalTest {
     here = member(false, false, false, false);
     there = member(true, true, true, true);
 
-    assertThat(steps()).containsExactly(new Step.Unclaim(TARGET, "vm", there.vm().orElseThrow()));
+    assertThat(steps())
+        .containsExactly(new Step.RemoveToken(TARGET, "vm", there.vm().orElseThrow()));
   }
 
   private void grantedWhileTheSourceWasLost() {
@@ -134,10 +137,10 @@ class MemberRemovalTest {
     there = member(true, false, true, false);
   }
 
-  private static Member withClaim(Member member, String claim) {
+  private static Member withToken(Member member, String token) {
     VirtualMachineFact vm =
         new VirtualMachineFact(
-            meta(Map.of(ApiGroups.CLAIM, claim)), true, null, List.of(), List.of(), null, null);
+            meta(Map.of(ApiGroups.CLAIM, token)), true, null, List.of(), List.of(), null, null);
     return new Member(
         member.name(), Optional.of(vm), member.instance(), List.of(), List.of(), Optional.empty());
   }
@@ -179,13 +182,15 @@ class MemberRemovalTest {
             .close(TARGET, SOURCE, accepted().lock(), accepted().historyEntry())
             .grant(SOURCE, Set.of("vm"))
             .release();
-    assertThat(steps()).containsExactly(new Step.Unclaim(SOURCE, "vm", here.vm().orElseThrow()));
+    assertThat(steps())
+        .containsExactly(new Step.RemoveToken(SOURCE, "vm", here.vm().orElseThrow()));
     here = member(false, false, false, false);
     assertThat(steps())
         .singleElement()
         .isInstanceOfSatisfying(Step.Unfence.class, u -> assertThat(u.at()).isEqualTo(TARGET));
     fenced = false;
-    assertThat(steps()).containsExactly(new Step.Unclaim(TARGET, "vm", there.vm().orElseThrow()));
+    assertThat(steps())
+        .containsExactly(new Step.RemoveToken(TARGET, "vm", there.vm().orElseThrow()));
     leaving = false;
     assertThat(steps())
         .containsExactly(
@@ -196,10 +201,11 @@ class MemberRemovalTest {
   void a_definition_that_is_not_ours_stays_and_stays_fenced() {
     there = member(true, false, false, false);
     assertThat(steps())
-        .as("first where it is held: whoever is still claimed there holds the other")
-        .containsExactly(new Step.Unclaim(SOURCE, "vm", here.vm().orElseThrow()));
+        .as("first where it is held: whoever still has a token there holds the other")
+        .containsExactly(new Step.RemoveToken(SOURCE, "vm", here.vm().orElseThrow()));
     here = member(false, false, true, true);
-    assertThat(steps()).containsExactly(new Step.Unclaim(TARGET, "vm", there.vm().orElseThrow()));
+    assertThat(steps())
+        .containsExactly(new Step.RemoveToken(TARGET, "vm", there.vm().orElseThrow()));
   }
 
   @Test
@@ -218,7 +224,8 @@ class MemberRemovalTest {
               assertThat(u.vms()).containsExactly("vm");
             });
     fenced = false;
-    assertThat(steps()).containsExactly(new Step.Unclaim(TARGET, "vm", there.vm().orElseThrow()));
+    assertThat(steps())
+        .containsExactly(new Step.RemoveToken(TARGET, "vm", there.vm().orElseThrow()));
   }
 
   @Test
@@ -281,7 +288,8 @@ class MemberRemovalTest {
             "vm", Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty());
     assertThat(steps()).singleElement().isInstanceOf(Step.UnfenceLast.class);
     fenced = false;
-    assertThat(steps()).containsExactly(new Step.Unclaim(TARGET, "vm", there.vm().orElseThrow()));
+    assertThat(steps())
+        .containsExactly(new Step.RemoveToken(TARGET, "vm", there.vm().orElseThrow()));
   }
 
   @Test
@@ -343,15 +351,15 @@ class MemberRemovalTest {
   }
 
   private Site site(ClusterId cluster, boolean known) {
-    FenceFact fence = new FenceFact(meta(Map.of()), fenced ? Map.of("vm", claim()) : Map.of());
+    FenceFact fence = new FenceFact(meta(Map.of()), fenced ? Map.of("vm", token()) : Map.of());
     return new Site(
         cluster, known, known, Optional.empty(), List.of(), Optional.of(fence), Optional.of(true));
   }
 
-  private Member member(boolean claimed, boolean copied, boolean on, boolean runs) {
+  private Member member(boolean hasToken, boolean copied, boolean on, boolean runs) {
     Map<String, String> annotations = new TreeMap<>();
-    if (claimed) {
-      annotations.put(ApiGroups.CLAIM, claim());
+    if (hasToken) {
+      annotations.put(ApiGroups.CLAIM, token());
     }
     if (copied) {
       annotations.put(ApiGroups.COPY_OF, "u0");
@@ -370,7 +378,7 @@ class MemberRemovalTest {
         Optional.empty());
   }
 
-  private String claim() {
+  private String token() {
     return Ownership.unclaimed()
         .takenBy("us")
         .ownedBy(SOURCE)

@@ -283,8 +283,8 @@ class TaintSafetyTest {
         "prod", GROUP, Set.of("n2"), List.of(), inProgress, carried::contains);
   }
 
-  private static Instance instance(String node, String claim) {
-    return new Instance(Optional.of(node), fencingToken(claim), Optional.empty());
+  private static Instance instance(String node, String token) {
+    return new Instance(Optional.of(node), fencingToken(token), Optional.empty());
   }
 
   private static Optional<FencingToken> fencingToken(String text) {

@@ -63,9 +63,9 @@ public final class FactIndex implements ChangeDetector.Disks {
       case VirtualMachineFact vm -> {
         Machine machine = new Machine(key.cluster(), key.namespace(), key.name());
         vm.claims().forEach(c -> put(users, new PvcRef(key.namespace(), c), key, machine, on));
-        String claim = vm.meta().annotations().get(ApiGroups.CLAIM);
-        if (claim != null) {
-          set(withFencingToken, owner(claim), machine, on);
+        String token = vm.meta().annotations().get(ApiGroups.CLAIM);
+        if (token != null) {
+          set(withFencingToken, owner(token), machine, on);
         }
         if (vm.definition() != null) {
           vm.definition()

@@ -112,7 +112,7 @@ final class WriteRules {
     if (!change.author().ours()) {
       return;
     }
-    claims(group.get(), change);
+    fencingTokens(group.get(), change);
     if (runs && !ran) {
       unpreventable.remove(site + "/" + change.key());
     }
@@ -136,7 +136,7 @@ final class WriteRules {
    * newer one. The exception is when users have deleted both the GroupOwnership and every copy of
    * the newest token. A stopped copy of a VM is then harmless, and the next instance removes it.
    */
-  private void claims(Group group, Change change) {
+  private void fencingTokens(Group group, Change change) {
     Stored now = change.now();
     Optional<FencingToken> written =
         now == null ? Optional.empty() : FencingToken.parse(now.annotation(ApiGroups.CLAIM));
@@ -185,7 +185,7 @@ final class WriteRules {
               case Owner.At(var at) ->
                   at.name().equals(site) && !o.notRecovered().contains(change.key().name());
               case Owner.Moving(var from, _) ->
-                  from.name().equals(site) && claimed(change).epoch() < o.epoch();
+                  from.name().equals(site) && tokenOf(change).epoch() < o.epoch();
               case Owner.Unclaimed() -> false;
             };
     if (ownership.filter(allows).isEmpty()) {
@@ -228,7 +228,7 @@ final class WriteRules {
         Excuse.OWNERSHIP_DELETED);
   }
 
-  private static FencingToken claimed(Change change) {
+  private static FencingToken tokenOf(Change change) {
     Stored now = change.now();
     return (now == null
             ? Optional.<FencingToken>empty()
@@ -251,17 +251,17 @@ final class WriteRules {
     boolean heldHere =
         ownership.filter(o -> o.owner().isAt(new ClusterId(site))).isPresent()
             && !truth.isLeftBehind(group, change.key().name())
-            && heldUnder(group, claimed(change), site);
+            && heldUnder(group, tokenOf(change), site);
     boolean unclaimed = ownership.map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
     if (unclaimed || (heldHere && !desiredState)) {
       found.unless(
           ownershipDeleted(
                   group,
                   o ->
-                      o.epoch() == claimed(change).epoch()
+                      o.epoch() == tokenOf(change).epoch()
                           && !(o.owner() instanceof Owner.Unclaimed)
                           && (desiredState || !o.owner().isAt(new ClusterId(site))))
-              .or(() -> deletedWhileLeaving(group, site, claimed(change))),
+              .or(() -> deletedWhileLeaving(group, site, tokenOf(change))),
           "FencingComesFirst",
           change.author().who()
               + " stopped "

@@ -129,11 +129,11 @@ public final class MemberRemoval {
      *
      * @param retained PVs whose original reclaim policy is restored first
      */
-    record Unclaim(
+    record RemoveToken(
         ClusterId at, String vm, VirtualMachineFact observed, List<ManagedObject> retained)
         implements Step {
 
-      public Unclaim(ClusterId at, String vm, VirtualMachineFact observed) {
+      public RemoveToken(ClusterId at, String vm, VirtualMachineFact observed) {
         this(at, vm, observed, List.of());
       }
     }
@@ -246,7 +246,7 @@ public final class MemberRemoval {
           && !isLastCopy(observed.group().group(), leaver)) {
         remove(leaver, there.get(), observed.group().group(), other.cluster(), steps);
       } else if (here.isPresent()) {
-        steps.add(new Step.Unclaim(activeSite, leaver.name(), here.get(), leaver.retained()));
+        steps.add(new Step.RemoveToken(activeSite, leaver.name(), here.get(), leaver.retained()));
       } else if (there.isPresent() && !isOriginalEnding(leaver)) {
         steps.add(release(leaver, there.get(), other, activeSite));
       }
@@ -328,7 +328,7 @@ public final class MemberRemoval {
       ClusterId activeSite,
       Optional<VirtualMachineFact> here,
       Site other) {
-    return here.<Step>map(vm -> new Step.Unclaim(activeSite, leaver.name(), vm))
+    return here.<Step>map(vm -> new Step.RemoveToken(activeSite, leaver.name(), vm))
         .or(
             () ->
                 there.map(
@@ -336,7 +336,7 @@ public final class MemberRemoval {
                         other.fencedBy(leaver.name()).isPresent()
                             ? new Step.Unfence(
                                 other.cluster(), other.fence().orElseThrow(), Set.of(leaver.name()))
-                            : new Step.Unclaim(other.cluster(), leaver.name(), vm)));
+                            : new Step.RemoveToken(other.cluster(), leaver.name(), vm)));
   }
 
   /**
@@ -348,7 +348,7 @@ public final class MemberRemoval {
     boolean alone = leaver.atActive().vm().isEmpty() && leaver.atActive().power() == Power.DOWN;
     return alone && at.fence().isPresent() && at.fencedBy(leaver.name()).isPresent()
         ? new Step.UnfenceLast(at.cluster(), at.fence().get(), Set.of(leaver.name()), activeSite)
-        : new Step.Unclaim(at.cluster(), leaver.name(), vm);
+        : new Step.RemoveToken(at.cluster(), leaver.name(), vm);
   }
 
   /**
