@@ -70,7 +70,7 @@ final class MemberViews {
     Optional<VirtualMachineInstanceFact> instance = instance(cluster, namespace, name);
     Optional<SwappedDisks> swapped = SwappedDisks.of(vm, instance);
     Stream<String> claims =
-        vm.or(() -> twin(cluster, namespace, name)).stream()
+        vm.or(() -> namesake(cluster, namespace, name)).stream()
             .flatMap(
                 v ->
                     Stream.concat(
@@ -99,10 +99,10 @@ final class MemberViews {
   private List<Disk> unprovisioned(
       ClusterId cluster, String namespace, String name, Optional<VirtualMachineFact> vm) {
     ClusterId other = sites.getFirst().equals(cluster) ? sites.getLast() : sites.getFirst();
-    Optional<VirtualMachineFact> twin = definition(other, namespace, name);
-    DiskChanges changes = DiskChanges.of(vm, twin);
+    Optional<VirtualMachineFact> namesake = definition(other, namespace, name);
+    DiskChanges changes = DiskChanges.of(vm, namesake);
     Predicate<String> isAdded =
-        twin.isPresent()
+        namesake.isPresent()
             ? changes::isExtra
             : claim ->
                 instance(cluster, namespace, name)
@@ -131,7 +131,7 @@ final class MemberViews {
    * The VM at the other site, if this site is unreachable and last reported it as deleted: the VM
    * may have been recreated since, with new disks.
    */
-  private Optional<VirtualMachineFact> twin(ClusterId cluster, String namespace, String name) {
+  private Optional<VirtualMachineFact> namesake(ClusterId cluster, String namespace, String name) {
     return disks.isUnreachable(cluster.name())
         ? sites.stream()
             .filter(site -> !site.equals(cluster))

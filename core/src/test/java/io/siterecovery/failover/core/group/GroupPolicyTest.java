@@ -60,7 +60,7 @@ class GroupPolicyTest extends GroupScene {
     settled();
     target.up().fencingToken = Optional.empty();
     target.fencedBy = Optional.empty();
-    assertThat(actions()).as("a twin").hasSize(2).allMatch(e -> on(e, TARGET));
+    assertThat(actions()).as("a namesake").hasSize(2).allMatch(e -> on(e, TARGET));
     source.exists = false;
     source.instanceRuns = true;
     assertThat(actions()).as("a guest without its definition").hasSize(2);

@@ -221,8 +221,8 @@ public record SelectorPolicy(
           "it matches the groups %s. Change its labels, or list it in one group"
               .formatted(String.join(", ", groups)));
     }
-    Member twin = member(alone, observed.otherThan(site.cluster()));
-    if (twin.power() != Power.DOWN || (twin.vm().isPresent() && !twin.halted())) {
+    Member namesake = member(alone, observed.otherThan(site.cluster()));
+    if (namesake.power() != Power.DOWN || (namesake.vm().isPresent() && !namesake.halted())) {
       return refuse(
           vm,
           UnprotectedVm.AMBIGUOUS,

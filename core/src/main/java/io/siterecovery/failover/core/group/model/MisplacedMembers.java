@@ -46,8 +46,9 @@ public final class MisplacedMembers {
         .anyMatch(
             site ->
                 site.member(member.name()).stream()
-                    .filter(twin -> twin.power() != Power.DOWN)
-                    .anyMatch(twin -> isNew || (site.known() ? isUnmarked(site, twin) : isBack)));
+                    .filter(namesake -> namesake.power() != Power.DOWN)
+                    .anyMatch(
+                        namesake -> isNew || (site.known() ? isUnmarked(site, namesake) : isBack)));
   }
 
   /**
@@ -120,7 +121,7 @@ public final class MisplacedMembers {
     return !holder.cluster().equals(site.cluster())
         && holder.complete()
         && holder.member(member.name()).stream()
-            .allMatch(twin -> twin.vm().isEmpty() && twin.power() == Power.DOWN);
+            .allMatch(namesake -> namesake.vm().isEmpty() && namesake.power() == Power.DOWN);
   }
 
   private Optional<Site> activeSite() {

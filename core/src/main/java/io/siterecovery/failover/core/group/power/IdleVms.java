@@ -170,8 +170,8 @@ public record IdleVms(GroupObservation observed) {
         && fencingToken(member).isEmpty()
         && ownership().lock().isEmpty()
         && counterparts(site, member)
-            .filter(twin -> twin.vm().isPresent())
-            .filter(twin -> annotation(twin, ApiGroups.COPY_OF).isEmpty())
+            .filter(namesake -> namesake.vm().isPresent())
+            .filter(namesake -> annotation(namesake, ApiGroups.COPY_OF).isEmpty())
             .findAny()
             .isEmpty();
   }
@@ -199,7 +199,7 @@ public record IdleVms(GroupObservation observed) {
   /** The same VM at the other site, if it was fenced there after this one got its fencing token. */
   private Optional<Member> closed(Site site, Member member) {
     return counterparts(site, member)
-        .filter(twin -> epoch(twin) > epoch(member))
+        .filter(namesake -> epoch(namesake) > epoch(member))
         .max(Comparator.comparingLong(this::epoch));
   }
 
@@ -245,19 +245,19 @@ public record IdleVms(GroupObservation observed) {
             .filter(_ -> observed.activeSite().isPresent() && ownership().lock().isEmpty())
             .filter(site -> site.known() && !site.cluster().equals(here.cluster()))
             .findFirst();
-    Optional<Member> twin =
+    Optional<Member> namesake =
         other.flatMap(site -> named(site, member)).filter(t -> t.vm().isPresent());
-    if (twin.isEmpty()) {
+    if (namesake.isEmpty()) {
       return Optional.empty();
     }
     String recorded = annotation(member, ApiGroups.POWER);
-    if (isFinished(other.get(), twin.get())) {
+    if (isFinished(other.get(), namesake.get())) {
       return recorded.equals(FINISHED) ? Optional.empty() : Optional.of(Power.KEPT_FINISHED);
     }
     boolean off =
         areOwned()
-            && PowerSwitch.isOff(twin.get())
-            && !annotation(twin.get(), ApiGroups.POWER).equals(ON);
+            && PowerSwitch.isOff(namesake.get())
+            && !annotation(namesake.get(), ApiGroups.POWER).equals(ON);
     if (off) {
       return recorded.equals(OFF) ? Optional.empty() : Optional.of(Power.KEPT_OFF);
     }

@@ -53,7 +53,9 @@ final class RevisionPins {
         .filter(other -> !other.cluster().equals(site.cluster()))
         .flatMap(other -> other.member(vm).stream())
         .flatMap(member -> member.vm().stream())
-        .anyMatch(twin -> twin.revisionPins().stream().noneMatch(pin -> pin.field().equals(field)));
+        .anyMatch(
+            namesake ->
+                namesake.revisionPins().stream().noneMatch(pin -> pin.field().equals(field)));
   }
 
   private RevisionPins() {}

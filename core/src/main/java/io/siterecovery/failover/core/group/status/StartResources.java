@@ -62,7 +62,7 @@ record StartResources(GroupObservation observed) {
     boolean nowhere =
         observed.sites().stream()
             .flatMap(site -> site.member(member.name()).stream())
-            .allMatch(twin -> twin.vm().isEmpty());
+            .allMatch(namesake -> namesake.vm().isEmpty());
     return new MissingPrerequisite(Optional.of(member.name()), what, nowhere);
   }
 
