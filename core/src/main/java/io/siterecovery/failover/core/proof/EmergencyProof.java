@@ -9,7 +9,7 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.messages.ReplicaMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
-import io.siterecovery.failover.core.proof.TargetReplicas.Problem;
+import io.siterecovery.failover.core.proof.ReplicaProblems.Problem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;

@@ -7,7 +7,7 @@ import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Word;
-import io.siterecovery.failover.core.proof.TargetReplicas.Problem;
+import io.siterecovery.failover.core.proof.ReplicaProblems.Problem;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;

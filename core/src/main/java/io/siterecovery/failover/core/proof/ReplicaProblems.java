@@ -8,7 +8,6 @@ import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
-import io.siterecovery.failover.core.proof.TargetReplicas.Problem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import io.siterecovery.failover.core.replication.Freshness;
@@ -22,6 +21,12 @@ import java.util.function.Predicate;
 
 /** Finds what keeps a VM from running on one replica at the target of an emergency failover. */
 record ReplicaProblems(Situation at, String resource) {
+
+  /**
+   * @param isVeto rule N forbids the start because of this problem, unless another replica is
+   *     usable
+   */
+  record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean isVeto) {}
 
   /**
    * @param disks those of the node that must be complete

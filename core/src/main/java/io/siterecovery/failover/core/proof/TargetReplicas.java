@@ -8,6 +8,7 @@ import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
+import io.siterecovery.failover.core.proof.ReplicaProblems.Problem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
@@ -82,12 +83,6 @@ import java.util.stream.Stream;
  * {@code force: true}, and does not give up five minutes of writes.
  */
 final class TargetReplicas {
-
-  /**
-   * @param isVeto rule N forbids the start because of this problem, unless another replica is
-   *     usable
-   */
-  record Problem(String node, ReplicaIssue issue, boolean isTransient, boolean isVeto) {}
 
   private final Situation situation;
   private final String resource;
