@@ -206,8 +206,10 @@ final class KafkaEventReader implements EventReader {
         continue;
       }
       if (reading.shouldPause()) {
+        reading.markPaused(true);
         applied = applied.compose(done -> consumer.pause(reading.partition()));
       } else if (reading.shouldResume()) {
+        reading.markPaused(false);
         applied = applied.compose(done -> consumer.resume(reading.partition()));
       }
     }
@@ -304,17 +306,18 @@ final class KafkaEventReader implements EventReader {
     if (reading == null) {
       return;
     }
-    if (reading.startsOver(record.offset(), record.timestamp())) {
+    if (reading.isRecreated(record.offset(), record.timestamp())) {
       LOG.atWarn()
           .addKeyValue("topic", record.topic())
           .log("topic was recreated; reading it from the beginning");
     }
+    reading.advanceTo(record.offset(), record.timestamp());
     try {
       ReceivedEvent event = event(record);
       reading.subscriptions().forEach(subscription -> subscription.offer(event));
       changedTopics.add(reading);
     } catch (EventCodec.Unreadable unreadable) {
-      if (reading.park(record.offset())) {
+      if (reading.markParked(record.offset())) {
         park(reading, record, String.valueOf(unreadable.getMessage()));
       }
       reading.skip(record.offset());
@@ -346,7 +349,7 @@ final class KafkaEventReader implements EventReader {
   private void park(TopicReading reading, ConsumerRecord<String, byte[]> record, String reason) {
     reading.meters().count(Metric.POISON_RECORDS, Map.of());
     totals.count(Metric.ALL_POISON_RECORDS, Map.of());
-    if (reading.mayLog(System.nanoTime())) {
+    if (reading.takeLogPermit(System.nanoTime())) {
       LOG.atWarn()
           .addKeyValue("tenant", reading.tenant())
           .addKeyValue("topic", record.topic())

@@ -58,12 +58,12 @@ final class TopicReading {
   }
 
   /**
-   * Whether to log a record that fits no schema. At most one per second is logged; all are counted
-   * and parked.
+   * Takes the permit to log a record that fits no schema, and returns whether there was one. At
+   * most one record per second is logged; all are counted and parked.
    *
    * @param now nanoseconds of a monotonic clock
    */
-  boolean mayLog(long now) {
+  boolean takeLogPermit(long now) {
     if (nextLog != Long.MIN_VALUE && now - nextLog < 0) {
       return false;
     }
@@ -77,19 +77,25 @@ final class TopicReading {
   }
 
   /**
-   * Whether the topic was deleted and created again: the offset went back without a rewind, or an
-   * offset that was read before has a newer record now.
+   * Whether this next record shows that the topic was deleted and created again: the offset went
+   * back without a rewind, or an offset that was read before has a newer record now.
    */
-  boolean startsOver(long offset, long timestamp) {
-    boolean over = offset <= lastRead || (offset <= highestOffset && timestamp > latestTimestamp);
-    lastRead = offset;
-    highestOffset = over ? offset : Math.max(highestOffset, offset);
-    latestTimestamp = Math.max(latestTimestamp, timestamp);
-    if (over) {
+  boolean isRecreated(long offset, long timestamp) {
+    return offset <= lastRead || (offset <= highestOffset && timestamp > latestTimestamp);
+  }
+
+  /**
+   * Moves the position to this record. If the topic was recreated, its subscriptions start over.
+   */
+  void advanceTo(long offset, long timestamp) {
+    if (isRecreated(offset, timestamp)) {
+      highestOffset = -1;
       parkedUpTo = -1;
       subscriptions.forEach(TopicSubscription::startOver);
     }
-    return over;
+    lastRead = offset;
+    highestOffset = Math.max(highestOffset, offset);
+    latestTimestamp = Math.max(latestTimestamp, timestamp);
   }
 
   /** Skips a record that fits no schema. */
@@ -97,8 +103,11 @@ final class TopicReading {
     subscriptions.forEach(subscription -> subscription.skip(offset));
   }
 
-  /** Whether to park a record. It is read again for each new subscription, but parked once. */
-  boolean park(long offset) {
+  /**
+   * Marks a record as parked, and returns whether it is new. It is read again for each new
+   * subscription, but parked once.
+   */
+  boolean markParked(long offset) {
     boolean first = offset > parkedUpTo;
     parkedUpTo = Math.max(parkedUpTo, offset);
     return first;
@@ -116,18 +125,14 @@ final class TopicReading {
   }
 
   boolean shouldPause() {
-    if (paused || subscriptions.stream().noneMatch(TopicSubscription::isFull)) {
-      return false;
-    }
-    paused = true;
-    return true;
+    return !paused && subscriptions.stream().anyMatch(TopicSubscription::isFull);
   }
 
   boolean shouldResume() {
-    if (!paused || !subscriptions.stream().allMatch(TopicSubscription::hasRoom)) {
-      return false;
-    }
-    paused = false;
-    return true;
+    return paused && subscriptions.stream().allMatch(TopicSubscription::hasRoom);
+  }
+
+  void markPaused(boolean value) {
+    paused = value;
   }
 }

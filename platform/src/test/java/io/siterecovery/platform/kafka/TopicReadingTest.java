@@ -22,28 +22,28 @@ class TopicReadingTest {
   /** A new Kafka cluster refuses a reader until its ACLs exist, and that resets the position. */
   @Test
   void a_recreated_topic_is_distinguished_from_a_reread_one_after_a_refusal() {
-    assertThat(reading.startsOver(0, 100)).isFalse();
-    assertThat(reading.startsOver(1, 200)).isFalse();
+    assertThat(startsOverAt(0, 100)).isFalse();
+    assertThat(startsOverAt(1, 200)).isFalse();
     reading.refuse(true);
     reading.refuse(false);
-    assertThat(reading.startsOver(0, 100)).isFalse();
+    assertThat(startsOverAt(0, 100)).isFalse();
     reading.refuse(true);
     reading.refuse(false);
 
-    assertThat(reading.startsOver(0, 300)).isTrue();
-    assertThat(reading.startsOver(1, 400)).isFalse();
+    assertThat(startsOverAt(0, 300)).isTrue();
+    assertThat(startsOverAt(1, 400)).isFalse();
   }
 
   @Test
   void a_recreated_topic_parks_its_records_at_offsets_that_were_parked_before() {
-    assertThat(reading.startsOver(5, 100)).isFalse();
-    assertThat(reading.park(5)).isTrue();
+    assertThat(startsOverAt(5, 100)).isFalse();
+    assertThat(reading.markParked(5)).isTrue();
     reading.rewound();
-    assertThat(reading.startsOver(5, 100)).isFalse();
-    assertThat(reading.park(5)).as("the same record").isFalse();
+    assertThat(startsOverAt(5, 100)).isFalse();
+    assertThat(reading.markParked(5)).as("the same record").isFalse();
 
-    assertThat(reading.startsOver(0, 200)).isTrue();
-    assertThat(reading.park(0)).isTrue();
+    assertThat(startsOverAt(0, 200)).isTrue();
+    assertThat(reading.markParked(0)).isTrue();
   }
 
   @Test
@@ -52,9 +52,15 @@ class TopicReadingTest {
 
     long named =
         LongStream.range(0, 2_500)
-            .filter(ms -> reading.mayLog(begun + Duration.ofMillis(ms).toNanos()))
+            .filter(ms -> reading.takeLogPermit(begun + Duration.ofMillis(ms).toNanos()))
             .count();
 
     assertThat(named).isEqualTo(3);
+  }
+
+  private boolean startsOverAt(long offset, long timestamp) {
+    boolean recreated = reading.isRecreated(offset, timestamp);
+    reading.advanceTo(offset, timestamp);
+    return recreated;
   }
 }
