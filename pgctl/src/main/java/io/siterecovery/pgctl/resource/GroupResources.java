@@ -1,10 +1,7 @@
 package io.siterecovery.pgctl.resource;
 
-import io.siterecovery.model.ApiGroups;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.connection.Connection;
-import io.siterecovery.pgctl.connection.Site;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +19,16 @@ public record GroupResources(GroupName name, List<StoredGroup> objects, List<Fai
 
   private static final Duration POLL = Duration.ofMillis(250);
 
+  public GroupResources {
+    objects = List.copyOf(objects);
+    failures = List.copyOf(failures);
+  }
+
   /**
    * @throws Failure if no reachable cluster has the group
    */
   public static GroupResources find(Connection clusters, GroupName name) {
-    GroupResources found = read(clusters, name);
+    GroupResources found = GroupSearch.read(clusters, name);
     if (!found.objects.isEmpty()) {
       return found;
     }
@@ -40,68 +42,12 @@ public record GroupResources(GroupName name, List<StoredGroup> objects, List<Fai
       Connection clusters, GroupName name, int seconds, Predicate<GroupResources> done) {
     long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
     while (true) {
-      GroupResources now = read(clusters, name);
+      GroupResources now = GroupSearch.read(clusters, name);
       if (done.test(now) || System.nanoTime() - deadline > 0) {
         return now;
       }
       LockSupport.parkNanos(POLL.toNanos());
     }
-  }
-
-  private static GroupResources read(Connection clusters, GroupName name) {
-    GroupResources found = new GroupResources(name, new ArrayList<>(), new ArrayList<>());
-    Optional<Site> quorum = clusters.site(Site.Role.QUORUM);
-    if (clusters.deployment != null) {
-      Site named =
-          quorum.or(() -> clusters.site(Site.Role.GIVEN)).orElseThrow(GroupResources::needsQuorum);
-      Optional<Zone> zone = DeploymentChoice.ofNamespace(clusters, named.api(), name.namespace());
-      zone.ifPresent(one -> found.addOriginal(named, one));
-      // Another deployment's clusters may have a group of the same name.
-      if (zone.filter(one -> clusters.workloads().stream().anyMatch(one::names)).isPresent()) {
-        clusters.workloads().forEach(found::addFromSite);
-      }
-      return found;
-    }
-    clusters.workloads().forEach(found::addFromSite);
-    if (quorum.isPresent() && found.isDefinedOnQuorum()) {
-      try {
-        DeploymentChoice.ofNamespace(clusters, quorum.get().api(), name.namespace())
-            .ifPresent(zone -> found.addOriginal(quorum.get(), zone));
-      } catch (Failure e) {
-        found.failures.add(e);
-      }
-    }
-    return found;
-  }
-
-  private static Failure needsQuorum() {
-    return Failure.configuration(
-        "--deployment requires the quorum cluster. Register it with pgctl config add-cluster --role quorum");
-  }
-
-  private void addFromSite(Site site) {
-    try {
-      StoredGroup.read(site, ResourceKind.PROTECTION_GROUP, name.namespace(), name.name())
-          .ifPresent(objects::add);
-    } catch (Failure e) {
-      failures.add(e);
-    }
-  }
-
-  private void addOriginal(Site quorum, Zone zone) {
-    StoredGroup.read(quorum, ResourceKind.PROTECTION_GROUP, zone.namespace(), name.name())
-        .filter(original -> original.vmNamespace().equals(name.namespace()))
-        .filter(original -> objects.isEmpty() || isSourceOfCopies(original, zone))
-        .ifPresent(objects::addFirst);
-  }
-
-  /** A copy keeps the uid of its first original, so the names of the clusters count too. */
-  private boolean isSourceOfCopies(StoredGroup original, Zone zone) {
-    return objects.stream()
-        .anyMatch(
-            copy ->
-                zone.names(copy.site())
-                    || copy.annotation(ApiGroups.COPY_OF).equals(original.uid()));
   }
 
   public boolean isDefinedOnQuorum() {
