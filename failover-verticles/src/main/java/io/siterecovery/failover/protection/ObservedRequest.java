@@ -1,5 +1,6 @@
 package io.siterecovery.failover.protection;
 
+import io.siterecovery.common.RestartStep;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.view.facts.TypedResource;
@@ -66,7 +67,7 @@ record ObservedRequest(
     return Objects.requireNonNullElse(status.phase(), "Pending");
   }
 
-  String step() {
-    return Objects.requireNonNullElse(status.step(), "");
+  RestartStep step() {
+    return RestartStep.of(status);
   }
 }

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.protection;
 
+import io.siterecovery.common.RestartStep;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,13 +23,9 @@ record ProtectionLimiter(
   private static final Set<String> COPYING =
       Set.of("Pending", "Validating", "CreatingDRBD", "Syncing");
 
-  /** Steps in which the VM is stopped. */
-  private static final Set<String> DOWN =
-      Set.of("StoppingVM", "CuttingOver", "Undoing", "Releasing", "Returning");
-
   /** Whether entering this step stops a running VM. */
-  static boolean takesDown(String before, String next) {
-    return next.equals("StoppingVM") && !DOWN.contains(before);
+  static boolean takesDown(RestartStep before, RestartStep next) {
+    return next == RestartStep.STOPPING && !before.keepsVmStopped();
   }
 
   Optional<String> copyWaits(ObservedRequest own) {
@@ -59,7 +56,7 @@ record ProtectionLimiter(
   }
 
   private boolean isDown(ObservedRequest request) {
-    return DOWN.contains(request.step()) || (isStarted(request) && isStarting.test(request));
+    return request.step().keepsVmStopped() || (isStarted(request) && isStarting.test(request));
   }
 
   /**
@@ -68,8 +65,8 @@ record ProtectionLimiter(
    */
   private boolean isStarted(ObservedRequest request) {
     Instant since = request.status().since();
-    return request.step().equals("StartingVM")
-        || (request.step().equals("Removing")
+    return request.step() == RestartStep.STARTING
+        || (request.step() == RestartStep.REMOVING
             && since != null
             && now.isBefore(since.plus(MAX_START)));
   }

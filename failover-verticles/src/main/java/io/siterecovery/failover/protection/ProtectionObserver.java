@@ -3,6 +3,7 @@ package io.siterecovery.failover.protection;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.RestartStep;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
@@ -293,7 +294,7 @@ final class ProtectionObserver {
   private boolean bypassesDrbd(ObservedRequest request, Use use, List<Volume> volumes) {
     return use != Use.FRONTEND
         && !request.deleting()
-        && !request.step().equals("Bypassed")
+        && request.step() != RestartStep.BYPASSED
         && elsewhere(request).isEmpty()
         && guestUses(request, all(volumes, v -> v.here().spec().map(DrbdVolumeSpec::backingPVC)));
   }

@@ -3,6 +3,7 @@ package io.siterecovery.failover.protection;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.RestartStep;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.adapter.Fallbacks;
 import io.siterecovery.failover.adapter.ResourceStore;
@@ -357,7 +358,7 @@ public final class ProtectionRequests implements Capability {
     if (next.equals(before)) {
       return Optional.of(observed.now().plus(RETRY));
     }
-    boolean stops = ProtectionLimiter.takesDown(request.step(), String.valueOf(next.step()));
+    boolean stops = ProtectionLimiter.takesDown(request.step(), RestartStep.of(next));
     if (stops && !restarts.tryStore(() -> mayRestart(request), () -> store(request, next))) {
       return Optional.of(observed.now().plusSeconds(1));
     }

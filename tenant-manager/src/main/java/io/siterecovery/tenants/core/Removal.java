@@ -1,6 +1,7 @@
 package io.siterecovery.tenants.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.RestartStep;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionZoneStatus;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /** Decides whether a deployment may be removed. */
 public final class Removal {
@@ -18,10 +18,6 @@ public final class Removal {
    * it proceeds, even if a site is unreachable or an operation is still running.
    */
   static final Duration FORCED_WAIT = Duration.ofSeconds(60);
-
-  /** The steps of a ProtectionRequest from the stop of its VM until the VM runs again. */
-  private static final Set<String> WITH_STOPPED_VM =
-      Set.of("StoppingVM", "CuttingOver", "StartingVM", "Undoing", "Releasing", "Returning");
 
   /**
    * What blocks a removal; empty if nothing does.
@@ -61,7 +57,8 @@ public final class Removal {
       }
     }
     for (JsonNode request : requests) {
-      if (WITH_STOPPED_VM.contains(request.at("/status/step").asText())) {
+      RestartStep step = RestartStep.parse(request.at("/status/step").asText());
+      if (step.keepsVmStopped() || step == RestartStep.STARTING) {
         blockers.add(
             "ProtectionRequest " + request.at("/metadata/name").asText() + " is restarting its VM");
       }

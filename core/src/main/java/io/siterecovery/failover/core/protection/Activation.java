@@ -1,19 +1,20 @@
 package io.siterecovery.failover.core.protection;
 
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.CUTTING_OVER;
+import static io.siterecovery.common.RestartStep.CUTTING_OVER;
+import static io.siterecovery.common.RestartStep.STARTING;
+import static io.siterecovery.common.RestartStep.STOPPING;
+import static io.siterecovery.common.RestartStep.UNDOING;
+import static io.siterecovery.common.RestartStep.UNDONE;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.FAILED;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_STOP;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.RECHECK;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.STARTING;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.STOPPING;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.UNDOING;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.UNDONE;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.isOver;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.minutes;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.report;
 import static io.siterecovery.failover.core.protection.Reports.disconnected;
 import static io.siterecovery.failover.core.protection.Reports.operatorMessage;
 
+import io.siterecovery.common.RestartStep;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
@@ -41,6 +42,10 @@ import java.util.Optional;
  * after the DRBD Operator has opened them with all earlier writes. The operator's report is valid
  * for one stop, identified by the VM's generation. If the VM has been started since, the step
  * restarts.
+ *
+ * <p>An activation is <i>in place</i> if DRBD goes underneath the VM's own PVCs. Nothing has to be
+ * copied first, so the VM restarts before the initial sync, and does not wait for the other
+ * cluster. Otherwise the operator copies the PVCs, and the VM restarts after the sync.
  */
 final class Activation {
 
@@ -60,7 +65,7 @@ final class Activation {
       return report(status, "the disks are ready; " + observed.restartWaits().get(), observed);
     }
     return new Enter(
-        status.in(phase, STOPPING, "stopping the VM to switch its disks", observed.now()));
+        status.in(phase, STOPPING.value(), "stopping the VM to switch its disks", observed.now()));
   }
 
   static ProtectionStep next(ProtectionRequestStatus status, ProtectionObservation observed) {
@@ -73,18 +78,20 @@ final class Activation {
       return started(status, vm, observed);
     }
     ProtectionObservation needed = observed.isInPlace() ? observed.withoutOtherCluster() : observed;
-    return switch (Objects.requireNonNull(status.step())) {
+    return switch (RestartStep.of(status)) {
       case STOPPING -> stopping(status, vm, needed);
       case CUTTING_OVER -> cuttingOver(status, vm, needed);
       case STARTING -> starting(status, vm, observed);
-      default -> undoing(status, vm, needed);
+      case UNDOING -> undoing(status, vm, needed);
+      // No other step belongs to an activation. Going back to the original disks is safe.
+      case UNDONE, BYPASSED, RELEASING, RETURNING, REMOVING, OTHER -> undoing(status, vm, needed);
     };
   }
 
   private static ProtectionStep withoutVm(
       ProtectionRequestStatus status, ProtectionObservation observed) {
     return observed.vm() instanceof Machine.Gone
-        ? new Enter(status.in(FAILED, UNDONE, Reports.VM_DELETED, observed.now()))
+        ? new Enter(status.in(FAILED, UNDONE.value(), Reports.VM_DELETED, observed.now()))
         : report(status, status.cluster() + " is unreachable", observed);
   }
 
@@ -248,7 +255,7 @@ final class Activation {
     return new Enter(
         status.in(
             FAILED,
-            UNDONE,
+            UNDONE.value(),
             status.message() + ". To retry, delete and recreate this ProtectionRequest",
             observed.now()));
   }
@@ -273,9 +280,12 @@ final class Activation {
   }
 
   private static ProtectionStep enter(
-      ProtectionRequestStatus status, String step, String words, ProtectionObservation observed) {
+      ProtectionRequestStatus status,
+      RestartStep step,
+      String words,
+      ProtectionObservation observed) {
     return new Enter(
-        status.in(Objects.requireNonNull(status.phase()), step, words, observed.now()));
+        status.in(Objects.requireNonNull(status.phase()), step.value(), words, observed.now()));
   }
 
   private Activation() {}

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.protection;
 
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.BYPASSED;
+import static io.siterecovery.common.RestartStep.BYPASSED;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.FAILED;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.report;
 
@@ -36,7 +36,8 @@ final class ProtectedVmUpkeep {
     }
     if (vm.bypassesDrbd()) {
       // DRBD does not know which blocks have changed, so no resync can repair the replica.
-      return Optional.of(new Enter(status.in(FAILED, BYPASSED, Reports.BYPASSED, observed.now())));
+      return Optional.of(
+          new Enter(status.in(FAILED, BYPASSED.value(), Reports.BYPASSED, observed.now())));
     }
     if (!observed.isAdopted()) {
       return Optional.of(new AdoptFrontends());

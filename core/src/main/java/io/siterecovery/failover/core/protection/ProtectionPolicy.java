@@ -1,5 +1,9 @@
 package io.siterecovery.failover.core.protection;
 
+import static io.siterecovery.common.RestartStep.BYPASSED;
+import static io.siterecovery.common.RestartStep.UNDONE;
+
+import io.siterecovery.common.RestartStep;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionStep.CreateVolumes;
 import io.siterecovery.failover.core.protection.ProtectionStep.Enter;
@@ -30,13 +34,6 @@ public final class ProtectionPolicy {
   static final String ACTIVATING = "Activating";
   static final String PROTECTED = "Protected";
   static final String FAILED = "Failed";
-
-  static final String STOPPING = "StoppingVM";
-  static final String CUTTING_OVER = "CuttingOver";
-  static final String STARTING = "StartingVM";
-  static final String UNDOING = "Undoing";
-  static final String UNDONE = "Undone";
-  static final String BYPASSED = "Bypassed";
 
   /** How long the VM may take to stop, and the operator to take over its last writes. */
   static final Duration MAX_STOP = Duration.ofMinutes(5);
@@ -72,11 +69,11 @@ public final class ProtectionPolicy {
     if (observed.deleting()) {
       return status.phase() == null ? new RemoveFinalizer() : Unprotection.next(status, observed);
     }
-    if (BYPASSED.equals(status.step())) {
+    if (RestartStep.of(status) == BYPASSED) {
       return ProtectedVmUpkeep.bypassed(status, observed);
     }
     if (status.step() != null) {
-      return UNDONE.equals(status.step())
+      return RestartStep.of(status) == UNDONE
           ? idle(status, observed)
           : Activation.next(status, observed);
     }

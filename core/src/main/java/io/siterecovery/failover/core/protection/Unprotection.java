@@ -1,10 +1,16 @@
 package io.siterecovery.failover.core.protection;
 
+import static io.siterecovery.common.RestartStep.RELEASING;
+import static io.siterecovery.common.RestartStep.REMOVING;
+import static io.siterecovery.common.RestartStep.RETURNING;
+import static io.siterecovery.common.RestartStep.STOPPING;
+import static io.siterecovery.common.RestartStep.UNDOING;
+import static io.siterecovery.common.RestartStep.UNDONE;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.MAX_STOP;
-import static io.siterecovery.failover.core.protection.ProtectionPolicy.STOPPING;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.isOver;
 import static io.siterecovery.failover.core.protection.ProtectionPolicy.report;
 
+import io.siterecovery.common.RestartStep;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Machine;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Replica;
 import io.siterecovery.failover.core.protection.ProtectionObservation.Use;
@@ -23,7 +29,7 @@ import io.siterecovery.model.ProtectionRequestStatus;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * Decides how a VM returns to unreplicated disks after its ProtectionRequest is deleted.
@@ -34,10 +40,6 @@ import java.util.stream.Stream;
  * PVCs.
  */
 final class Unprotection {
-
-  static final String RELEASING = "Releasing";
-  static final String RETURNING = "Returning";
-  static final String REMOVING = "Removing";
 
   /**
    * After a failed attempt the VM runs for this long before it is stopped again, because each stop
@@ -83,16 +85,16 @@ final class Unprotection {
     boolean isRescued = vm.use() == Use.BACKING && !observed.allHere(r -> !r.is("Failed"));
     boolean hasAllData =
         (isRescued || (observed.isInPlace() && vm.use() == Use.OWN)) && observed.group().isEmpty();
-    boolean isReturned = RETURNING.equals(status.step()) || REMOVING.equals(status.step());
+    boolean isReturned = RestartStep.of(status) == RETURNING || RestartStep.of(status) == REMOVING;
     return observed.isSwitched() && vm.use() != Use.FRONTEND && !isReturned && !hasAllData;
   }
 
   private static ProtectionStep backOnOwn(
       ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
-    if (REMOVING.equals(status.step())) {
+    if (RestartStep.of(status) == REMOVING) {
       return remove(status, observed);
     }
-    if (STOPPING.equals(status.step())) {
+    if (RestartStep.of(status) == STOPPING) {
       // A halt may still be on its way, and would leave the VM off. Another one voids it.
       return vm.halted() || isOver(status, MAX_STOP, observed)
           ? enter(status, RETURNING, "starting the VM on unreplicated disks", observed)
@@ -107,12 +109,11 @@ final class Unprotection {
   private static ProtectionStep release(
       ProtectionRequestStatus status, Machine.Observed vm, ProtectionObservation observed) {
     // Safety: the PVC would be deleted with the operator's pod, and the VM could not start on it.
-    if (!observed.allHere(replica -> !replica.losesData())
-        && !ProtectionPolicy.UNDOING.equals(status.step())) {
+    if (!observed.allHere(replica -> !replica.losesData()) && RestartStep.of(status) != UNDOING) {
       return isUnderWay(status)
           ? enter(
               status,
-              ProtectionPolicy.UNDOING,
+              UNDOING,
               "a PVC below DRBD is being deleted; the VM keeps its replicated disks",
               observed)
           : report(status, Reports.terminating(observed).orElseThrow(), observed);
@@ -127,21 +128,21 @@ final class Unprotection {
     if (!observed.isAdopted()) {
       return new AdoptFrontends();
     }
-    return switch (Objects.requireNonNullElse(status.step(), "")) {
+    return switch (RestartStep.of(status)) {
       case STOPPING -> stopping(status, vm, observed);
       case RELEASING -> releasing(status, vm, observed);
       case RETURNING -> returning(status, vm, observed);
-      case ProtectionPolicy.UNDOING -> undoing(status, vm, observed);
-      case ProtectionPolicy.UNDONE -> {
+      case UNDOING -> undoing(status, vm, observed);
+      case UNDONE -> {
         boolean rested = isOver(status, PAUSE, observed);
         yield rested ? begin(status, observed) : new Wait(observed.now().plus(PAUSE));
       }
-      default -> begin(status, observed);
+      case CUTTING_OVER, STARTING, BYPASSED, REMOVING, OTHER -> begin(status, observed);
     };
   }
 
   private static boolean isUnderWay(ProtectionRequestStatus status) {
-    return Stream.of(STOPPING, RELEASING, RETURNING).anyMatch(step -> step.equals(status.step()));
+    return Set.of(STOPPING, RELEASING, RETURNING).contains(RestartStep.of(status));
   }
 
   /**
@@ -221,15 +222,14 @@ final class Unprotection {
     if (vm.halted() && vm.shouldRun()) {
       return new StartAsBefore();
     }
-    return enter(
-        status, ProtectionPolicy.UNDONE, status.message() + ". Retrying in 1 hour", observed);
+    return enter(status, UNDONE, status.message() + ". Retrying in 1 hour", observed);
   }
 
   private static ProtectionStep undo(
       ProtectionRequestStatus status, String why, ProtectionObservation observed) {
     return enter(
         status,
-        ProtectionPolicy.UNDOING,
+        UNDOING,
         "%s within %s; the VM keeps its replicated disks"
             .formatted(why, ProtectionPolicy.minutes(MAX_STOP)),
         observed);
@@ -237,7 +237,7 @@ final class Unprotection {
 
   private static ProtectionStep remove(
       ProtectionRequestStatus status, ProtectionObservation observed) {
-    if (!REMOVING.equals(status.step())) {
+    if (RestartStep.of(status) != REMOVING) {
       return enter(status, REMOVING, "removing the DRBDVolumes", observed);
     }
     if (observed.any(replica -> replica.reachable() && replica.spec().isPresent())) {
@@ -259,11 +259,14 @@ final class Unprotection {
   }
 
   private static ProtectionStep enter(
-      ProtectionRequestStatus status, String step, String words, ProtectionObservation observed) {
+      ProtectionRequestStatus status,
+      RestartStep step,
+      String words,
+      ProtectionObservation observed) {
     return new Enter(
         status.in(
             Objects.requireNonNullElse(status.phase(), ProtectionPolicy.FAILED),
-            step,
+            step.value(),
             words,
             observed.now()));
   }
