@@ -2,6 +2,7 @@ package io.siterecovery.failover.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.ManualTime;
 import io.siterecovery.failover.VertxTenantExecutor;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -12,7 +13,10 @@ import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
@@ -73,19 +77,26 @@ class ReconcileLoopTest {
   }
 
   @Test
-  void requeues_at_the_requested_time(Vertx vertx, VertxTestContext test) {
-    AtomicInteger reconciles = new AtomicInteger();
-    onLane(
-        vertx,
-        test,
-        () -> {
-          if (reconciles.incrementAndGet() == 2) {
-            test.completeNow();
-            return Optional.empty();
-          }
-          return Optional.of(Instant.now().plusMillis(30));
-        },
-        ReconcileLoop::enqueue);
+  void requeues_at_the_requested_time() {
+    ManualTime time = new ManualTime(Instant.EPOCH);
+    Instant requested = Instant.EPOCH.plusSeconds(30);
+    List<Instant> reconciles = new ArrayList<>();
+    ReconcileLoop loop =
+        new ReconcileLoop(
+            time,
+            time,
+            RandomGenerator.getDefault(),
+            new ReconcileErrors("prod", Counters.NONE),
+            "test",
+            () -> {
+              reconciles.add(time.instant());
+              return reconciles.size() == 1 ? Optional.of(requested) : Optional.empty();
+            });
+
+    loop.enqueue();
+    time.pass(Duration.ofHours(1));
+
+    assertThat(reconciles).containsExactly(Instant.EPOCH, requested);
   }
 
   private interface Start {
