@@ -63,7 +63,8 @@ public final class AddCommand implements Callable<Integer> {
     List<StoredGroup> targets = group.editable();
     List<String> present = targets.getFirst().group().names();
     List<String> added = vms.stream().filter(vm -> !present.contains(vm)).toList();
-    List<String> powerChanges = check(group, added);
+    FormerGroup former = new FormerGroup(options.clusters, group.name());
+    List<String> powerChanges = check(group, added, former);
     terminal.step(
         added.isEmpty()
             ? "Already in group %s: %s".formatted(group.name(), String.join(", ", vms))
@@ -72,7 +73,7 @@ public final class AddCommand implements Callable<Integer> {
     if ((options.dryRun || !powerChanges.isEmpty()) && !options.confirmed()) {
       return options.unconfirmed();
     }
-    new FormerGroup(options.clusters, group.name()).awaitRelease(added);
+    former.awaitRelease(added);
     boolean confirmedStop = !powerChanges.isEmpty() && !group.current().group().shouldRun();
     targets.forEach(target -> target.edit(spec -> add(spec, vms, confirmedStop)));
     return awaitProtection(group.name(), vms);
@@ -83,7 +84,7 @@ public final class AddCommand implements Callable<Integer> {
    *
    * @return a warning for each VM that the group will start or stop
    */
-  private static List<String> check(GroupResources group, List<String> vms) {
+  private static List<String> check(GroupResources group, List<String> vms, FormerGroup former) {
     if (group.active().isEmpty() && !group.failures().isEmpty()) {
       throw new Failure(
           Failure.Kind.REFUSED,
@@ -101,13 +102,12 @@ public final class AddCommand implements Callable<Integer> {
     List<Group> others = Groups.list(at.site(), namespace);
     List<String> warnings = new ArrayList<>();
     for (String name : vms) {
-      for (Group other : others) {
-        if (!other.name().equals(group.name().name()) && other.names().contains(name)) {
-          throw new Failure(
-              Failure.Kind.REFUSED,
-              "VM %s already belongs to group %s. Remove it first: pgctl remove vm %1$s --group %s"
-                  .formatted(name, other.id(), other.argument()));
-        }
+      Optional<Group> other = former.stillListing(others, name);
+      if (other.isPresent()) {
+        throw new Failure(
+            Failure.Kind.REFUSED,
+            "VM %s already belongs to group %s. Remove it first: pgctl remove vm %1$s --group %s"
+                .formatted(name, other.get().id(), other.get().argument()));
       }
       Optional<JsonNode> namesake = stoppedAtStandby(group, name);
       Optional<JsonNode> vm =

@@ -10,8 +10,11 @@ import io.siterecovery.pgctl.cluster.ObjectWatch;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.connection.Site;
 import io.siterecovery.pgctl.output.ProgressPrinter;
+import io.siterecovery.pgctl.resource.Group;
 import io.siterecovery.pgctl.resource.GroupName;
+import io.siterecovery.pgctl.resource.GroupResources;
 import io.siterecovery.pgctl.resource.Groups;
+import io.siterecovery.pgctl.resource.StoredGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,8 +53,7 @@ record FormerGroup(Connection clusters, GroupName next) {
         site.api()
             .find(ApiServer.path(ResourceKind.VIRTUAL_MACHINE, namespace, vm))
             .flatMap(this::otherGroup);
-    if (holder.isEmpty()
-        || Groups.list(site, namespace).stream().anyMatch(group -> group.names().contains(vm))) {
+    if (holder.isEmpty() || stillListing(Groups.list(site, namespace), vm).isPresent()) {
       return;
     }
     String waiting =
@@ -61,6 +63,23 @@ record FormerGroup(Connection clusters, GroupName next) {
       new ObjectWatch(site.api(), ResourceKind.VIRTUAL_MACHINE, namespace, vm)
           .until(now -> otherGroup(now).isEmpty(), printer::update, left);
     }
+  }
+
+  /**
+   * The other one of these groups that has the VM. A copy follows its original with a delay, so it
+   * can still list a VM that has just been removed.
+   */
+  Optional<Group> stillListing(List<Group> groups, String vm) {
+    return groups.stream()
+        .filter(group -> !group.name().equals(next.name()) && group.names().contains(vm))
+        .filter(group -> isInOriginal(new GroupName(next.namespace(), group.name()), vm))
+        .findFirst();
+  }
+
+  private boolean isInOriginal(GroupName group, String vm) {
+    List<StoredGroup> originals = GroupResources.read(clusters, group).originals();
+    return originals.isEmpty()
+        || originals.stream().anyMatch(original -> original.group().names().contains(vm));
   }
 
   private Optional<String> otherGroup(JsonNode vm) {

@@ -37,6 +37,11 @@ public record GroupResources(GroupName name, List<StoredGroup> objects, List<Fai
         : found.failures.getFirst();
   }
 
+  /** Has no objects if no reachable cluster has the group. */
+  public static GroupResources read(Connection clusters, GroupName name) {
+    return GroupSearch.read(clusters, name);
+  }
+
   /** Reads the group until the condition holds or the timeout ends; returns the last reading. */
   public static GroupResources await(
       Connection clusters, GroupName name, int seconds, Predicate<GroupResources> done) {

@@ -107,6 +107,19 @@ class GroupCommandsTest {
   }
 
   @Test
+  void a_removed_vm_can_be_added_elsewhere_while_a_copy_of_its_old_group_still_lists_it()
+      throws Exception {
+    String old = "{spec: {virtualMachines: [{name: cache}]}, status: {activeCluster: one}}";
+    annotations(clusters.put("one", PROTECTION_GROUP, "old", old))
+        .put(ApiGroups.COPY_OF, "two-protectiongroups");
+    ObjectNode definition = clusters.put("two", PROTECTION_GROUP, "old", old);
+    assertThatThrownBy(() -> add("cache", "--dry-run")).hasMessageContaining("already belongs");
+
+    definition.withObject("/spec/virtualMachines/0").put("name", "other");
+    assertThat(add("cache", "--dry-run")).isZero();
+  }
+
+  @Test
   void nothing_changes_without_confirmation_or_in_a_dry_run() throws Exception {
     assertThat(remove("db")).isEqualTo(1);
     assertThat(clusters.printed()).contains("Add --yes");

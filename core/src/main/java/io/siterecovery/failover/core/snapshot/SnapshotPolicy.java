@@ -98,20 +98,28 @@ public record SnapshotPolicy(
       List<Snapshot> own = byVm.getOrDefault(vm.name(), List.of());
       if (own.isEmpty() || (isOpen && own.getFirst().due().isBefore(due))) {
         requests.add(new Request(vm, due, ""));
-      } else if (needsStandIn(vm, own.getFirst(), points)) {
+      } else if (needsStandIn(vm, own, points)) {
         requests.add(new Request(vm, own.getFirst().due().plusSeconds(1), layout(vm)));
       }
     }
     return requests;
   }
 
-  /** Each snapshot pauses writes, so a stand-in that is no better is not repeated. */
-  private boolean needsStandIn(Member vm, Snapshot newest, RestorePoints points) {
-    return newest.state() == State.READY
+  /**
+   * Each snapshot pauses writes, so there is one attempt for each layout. A failed one must not end
+   * the attempts, because the loss or replacement of a node is a likely cause of that failure.
+   *
+   * @param own newest first
+   */
+  private boolean needsStandIn(Member vm, List<Snapshot> own, RestorePoints points) {
+    Optional<Instant> newestReady =
+        own.stream().filter(one -> one.state() == State.READY).findFirst().map(Snapshot::at);
+    return own.getFirst().state() != State.TAKING
         && points.of(vm.name(), List.of()).stream()
             .flatMap(List::stream)
-            .anyMatch(point -> point.at().equals(newest.at()) && !points.without(point).isEmpty())
-        && !newest.layout().equals(layout(vm));
+            .filter(point -> newestReady.equals(Optional.of(point.at())))
+            .anyMatch(point -> !points.without(point).isEmpty())
+        && !own.getFirst().layout().equals(layout(vm));
   }
 
   /** Changes with the VM's disks and their nodes, and with a site whose nodes keep their names. */

@@ -90,6 +90,28 @@ class RestorableSnapshotsTest extends SnapshotScene {
   }
 
   @Test
+  void a_failed_stand_in_is_repeated_only_after_the_replicas_have_changed() {
+    savedOn.remove("n2");
+    has(SOURCE, 0, State.READY);
+    takesWhatIsDue(State.FAILED);
+    assertThat(policy().due()).isEmpty();
+
+    replication = Fixtures.replication(Fixtures.sourceReport());
+    assertThat(policy().due()).hasSize(1);
+  }
+
+  @Test
+  void a_failed_snapshot_does_not_prevent_a_stand_in_for_the_one_before() {
+    has(SOURCE, 1, State.READY);
+    has(SOURCE, 0, State.FAILED);
+    assertThat(policy().due()).isEmpty();
+
+    loseNode("n2");
+    assertThat(takesWhatIsDue().isStandIn()).isTrue();
+    assertThat(policy().due()).isEmpty();
+  }
+
+  @Test
   void nothing_counts_as_new_or_is_deleted_while_linstor_cannot_be_read() {
     Snapshot known = has(SOURCE, 1, State.READY);
     source.status = statuses().getFirst().status();

@@ -75,10 +75,14 @@ abstract class SnapshotScene extends GroupScene {
 
   /** Carries out the one request that is due. */
   Snapshot takesWhatIsDue() {
+    return takesWhatIsDue(State.READY);
+  }
+
+  Snapshot takesWhatIsDue(State result) {
     assertThat(policy().due()).hasSize(1);
     Request request = policy().due().getFirst();
     Instant start = snapshots.byVm().getOrDefault("vm", List.of()).getFirst().at().plusSeconds(20);
-    return has(snapshot(SOURCE, request.due(), start, State.READY, request.layout()));
+    return has(snapshot(SOURCE, request.due(), start, result, request.layout()));
   }
 
   private static Snapshot snapshot(
