@@ -3,7 +3,7 @@
 // Commands only cause faults, and check at the API servers what the console did.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
@@ -587,6 +587,33 @@ const steps = {
     assert.notEqual(await clusterId(), before);
     await row(page, 'cluster2-node1', /Ready\s*Reporting/).waitFor();
     await inspect(page, 'sites-replaced', ['desktop']);
+  },
+
+  /** Protects and tests every VM, which is all that the quickstart's findings ask for. */
+  async healthy(page) {
+    const groups = {
+      crm: ['default', 'vm-database', 'vm-web-server'],
+      checkout: ['default', 'prod-vm-1', 'prod-vm-2', 'prod-vm-3'],
+      front: ['production', 'web-vm-1', 'web-vm-2'],
+      tools: ['dr-system', 'prod-vm-1', 'prod-vm-2'],
+    };
+    const items = Object.entries(groups).map(([name, [namespace, ...vms]]) => ({
+      apiVersion: 'siterecovery.trilio.io/v1alpha1',
+      kind: 'ProtectionGroup',
+      metadata: { name, namespace },
+      spec: { virtualMachines: vms.map((vm) => ({ name: vm })) },
+    }));
+    writeFileSync(`${STATE}/groups.json`, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    await kubectl('cluster1', 'apply -f', `${STATE}/groups.json`);
+    for (const name of [...Object.keys(groups), 'production-app']) {
+      await allGroupsReady(page, 'cluster1', items.length + 1);
+      await rowAction(page, name, 'Test failover');
+      await submit(page, 'Start test');
+      await row(page, `/${name}`, 'Passed').waitFor();
+    }
+    await visit(page, 'Overview');
+    await see(page, 'Nothing needs attention');
+    await inspect(page, 'overview-healthy', ['desktop']);
   },
 
   /** Requires a quickstart with `--storage drbd-operator`. */

@@ -26,8 +26,6 @@ class ConsoleE2E {
   /** The screenshot for each picture of the docs. */
   private static final Map<String, String> PICTURES =
       Map.of(
-          "site-manager",
-          "overview-desktop",
           "site-manager-group",
           "group-wizard-order-desktop",
           "site-manager-failover",
@@ -47,6 +45,12 @@ class ConsoleE2E {
     for (Map.Entry<String, String> picture : PICTURES.entrySet()) {
       SiteManagerPage.keepPicture(picture.getValue(), picture.getKey());
     }
+  }
+
+  @Test
+  void nothing_needs_attention_once_every_vm_is_protected_and_tested() throws Exception {
+    walk("--layout=tiebreaker-third", "failBack healthy");
+    SiteManagerPage.keepPicture("overview-healthy-desktop", "site-manager");
   }
 
   @Test
