@@ -47,14 +47,13 @@ public record DiskSnapshots(List<Snapshot> all, Map<GroupVolume, List<Snapshot>>
     Map<String, JsonNode> properties = new HashMap<>();
     batches(disks.stream().flatMap(disk -> disk.resource().stream()))
         .forEach(some -> properties.putAll(linstor.properties(some)));
-    Map<GroupVolume, List<String>> lineages = new HashMap<>();
-    for (GroupVolume disk : disks) {
-      String resource = disk.resource().orElseThrow();
-      JsonNode own = properties.getOrDefault(resource, MissingNode.getInstance());
-      List<String> predecessors = Restores.predecessors(own, namespace, disk.vm());
-      lineages.put(disk, RestorePoints.lineage(disk, predecessors, disks));
-    }
-    return lineages;
+    return RestorePoints.lineages(
+        disks,
+        disk ->
+            Restores.predecessors(
+                properties.getOrDefault(disk.resource().orElseThrow(), MissingNode.getInstance()),
+                namespace,
+                disk.vm()));
   }
 
   private static List<List<String>> batches(Stream<String> resources) {

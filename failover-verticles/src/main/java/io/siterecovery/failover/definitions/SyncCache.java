@@ -57,8 +57,10 @@ final class SyncCache {
    *
    * @param digest of the object as the cluster stored it
    * @param before digest of the object before the write
+   * @param wasExact whether the cluster is known to have stored the object as it was wanted
    */
-  private record Written(Stamp here, String digest, Stamp before, WriteStreak streak) {}
+  private record Written(
+      Stamp here, String digest, Stamp before, WriteStreak streak, boolean wasExact) {}
 
   final Direction direction;
   final boolean repairsDrift;
@@ -232,7 +234,15 @@ final class SyncCache {
   void recordWrite(DefinitionPair pair, String digest, Instant now) {
     comparisons.remove(pair.id());
     WriteStreak streak = streak(pair).withWrite(now);
-    written.put(pair.id(), new Written(pair.here(), digest, pair.there(), streak));
+    written.put(pair.id(), new Written(pair.here(), digest, pair.there(), streak, false));
+  }
+
+  /** The cluster has stored our last write as it was wanted. */
+  void recordExactWrite(DefinitionPair pair, Stamp there) {
+    recordResult(pair, there, Optional.empty());
+    written.computeIfPresent(
+        pair.id(),
+        (_, last) -> new Written(last.here(), last.digest(), last.before(), last.streak(), true));
   }
 
   /** Whether another tool keeps reverting the object. */
@@ -315,6 +325,14 @@ final class SyncCache {
   /** The digest that the standby site stored for our last write, if the source is unchanged. */
   Optional<String> accepted(DefinitionPair pair) {
     return lastWrite(pair).map(Written::digest);
+  }
+
+  /**
+   * The same if the cluster may have modified that write. A copy that was exact can come to differ
+   * although neither digest changes, as when its source is recreated. Another write helps then.
+   */
+  Optional<String> modified(DefinitionPair pair) {
+    return lastWrite(pair).filter(last -> !last.wasExact()).map(Written::digest);
   }
 
   /** Digest of the object before our last write, if another tool has restored that object. */

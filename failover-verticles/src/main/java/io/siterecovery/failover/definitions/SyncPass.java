@@ -253,7 +253,7 @@ final class SyncPass {
             .filter(object -> object.path("metadata").path("annotations").has(ApiGroups.COPY_OF))
             .isPresent();
     Optional<String> setBack = copy ? Optional.empty() : memory.revertedDigest(pair);
-    return setBack.or(() -> memory.accepted(pair));
+    return setBack.or(() -> memory.modified(pair));
   }
 
   /** Compares the response to a write with the source, which saves a read. */
@@ -266,7 +266,7 @@ final class SyncPass {
     if (made.isPresent() && digest.isPresent()) {
       Stamp there = DefinitionPairs.stamp(pair.id().kind(), made.get(), digest.get());
       switch (policy.step(pair, source, made, digest)) {
-        case Step.Nothing() -> memory.recordResult(pair, there, Optional.empty());
+        case Step.Nothing() -> memory.recordExactWrite(pair, there);
         case Step.Report(var problem) -> memory.recordResult(pair, there, Optional.of(problem));
         case Step.Superseded _,
             Step.Defer _,

@@ -189,6 +189,16 @@ class SyncCacheTest {
   }
 
   @Test
+  void a_write_that_was_stored_exactly_does_not_excuse_later_differences() {
+    DefinitionPair pair = pair("a", "b");
+    memory.recordWrite(pair, "b", NOW);
+    assertThat(memory.modified(pair)).contains("b");
+
+    memory.recordExactWrite(pair, pair.there());
+    assertThat(memory.modified(pair)).isEmpty();
+  }
+
+  @Test
   void a_repaired_copy_stays_cached_in_case_a_tool_reverts_it() {
     memory.recordWrite(pair("a", "b"), "a", NOW);
     assertThat(memory.open(List.of(pair("a", "a")), NOW)).isEmpty();

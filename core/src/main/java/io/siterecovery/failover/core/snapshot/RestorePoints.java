@@ -15,11 +15,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,19 +88,31 @@ public final class RestorePoints {
   }
 
   /**
-   * The resources whose snapshots count for a disk: its own, and those that it has replaced. One
-   * that is attached to the same VM beside it is another disk, which must not stand in for it.
+   * For each disk, the resources whose snapshots count for it: its own, and those that it has
+   * replaced. A resource counts for only one disk of a VM. Users attach a copy beside its original,
+   * or beside a disk that was restored from that original, and a snapshot from before then lacks
+   * one of the two.
+   *
+   * @param disks in the order of their VMs' volumes, in which an added disk comes last
    */
-  public static List<String> lineage(
-      GroupVolume disk, List<String> predecessors, List<GroupVolume> all) {
-    List<String> attached =
-        all.stream()
-            .filter(other -> other.vm().equals(disk.vm()) && other.number() == disk.number())
-            .flatMap(other -> other.resource().stream())
-            .toList();
-    return Stream.concat(
-            disk.resource().stream(), predecessors.stream().filter(one -> !attached.contains(one)))
-        .toList();
+  public static Map<GroupVolume, List<String>> lineages(
+      List<GroupVolume> disks, Function<GroupVolume, List<String>> predecessors) {
+    record Use(String vm, int number, String resource) {}
+    Set<Use> taken = new HashSet<>();
+    for (GroupVolume disk : disks) {
+      disk.resource().ifPresent(own -> taken.add(new Use(disk.vm(), disk.number(), own)));
+    }
+    Map<GroupVolume, List<String>> lineages = new HashMap<>();
+    for (GroupVolume disk : disks) {
+      List<String> lineage = new ArrayList<>(disk.resource().stream().toList());
+      for (String resource : predecessors.apply(disk)) {
+        if (taken.add(new Use(disk.vm(), disk.number(), resource))) {
+          lineage.add(resource);
+        }
+      }
+      lineages.putIfAbsent(disk, lineage);
+    }
+    return lineages;
   }
 
   /** The other site's copy of a VM serves during a failover, and if the active site is unknown. */
