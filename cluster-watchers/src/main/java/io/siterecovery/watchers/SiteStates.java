@@ -102,7 +102,10 @@ final class SiteStates extends VerticleBase {
   public Future<?> start() {
     Subscription reading = reader.subscribe(Topics.siteDrbd(siteId), null, this::received);
     subscription = reading;
-    vertx.setPeriodic(HEARTBEATS.toMillis(), tick -> sendHeartbeats());
+    // All sites tick together, so that their records share Kafka's requests and wake-ups.
+    long interval = HEARTBEATS.toMillis();
+    long first = interval - Math.floorMod(Duration.ofNanos(System.nanoTime()).toMillis(), interval);
+    vertx.setPeriodic(first, interval, tick -> sendHeartbeats());
     return reading.caughtUp().onSuccess(done -> becomeLive());
   }
 

@@ -5,10 +5,14 @@ import io.siterecovery.platform.flowcontrol.TimeSlice;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 
 /** Runs tasks on the virtual-thread context of a verticle. */
 public record VertxTenantExecutor(Vertx vertx, Context context, TimeSlice slice)
     implements TenantExecutor {
+
+  private static final Semaphore BACKGROUND_CPUS =
+      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
 
   public VertxTenantExecutor(Vertx vertx, Context context) {
     this(vertx, context, new TimeSlice());
@@ -22,7 +26,7 @@ public record VertxTenantExecutor(Vertx vertx, Context context, TimeSlice slice)
 
   @Override
   public TenantExecutor background() {
-    return new BackgroundExecutor(this);
+    return new BackgroundExecutor(this, BACKGROUND_CPUS);
   }
 
   @Override

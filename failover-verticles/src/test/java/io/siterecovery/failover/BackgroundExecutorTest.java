@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 class BackgroundExecutorTest {
 
   private final ManualTime foreground = new ManualTime(Instant.EPOCH);
-  private final BackgroundExecutor background = new BackgroundExecutor(foreground);
+  private final Semaphore permits = new Semaphore(1);
+  private final BackgroundExecutor background = new BackgroundExecutor(foreground, permits);
   private final List<String> ran = new ArrayList<>();
 
   @Test
@@ -30,6 +32,20 @@ class BackgroundExecutorTest {
 
     assertThat(ran)
         .containsExactly("status 1", "heartbeat 1", "heartbeat 2", "status 2", "status 3");
+  }
+
+  @Test
+  void only_the_foreground_runs_while_other_deployments_use_the_permits() {
+    permits.acquireUninterruptibly();
+    background.execute(() -> ran.add("status"));
+    foreground.execute(() -> ran.add("heartbeat"));
+    foreground.pass(Duration.ofSeconds(1));
+    assertThat(ran).containsExactly("heartbeat");
+
+    permits.release();
+    foreground.pass(Duration.ofSeconds(1));
+    assertThat(ran).containsExactly("heartbeat", "status");
+    assertThat(permits.availablePermits()).isOne();
   }
 
   @Test

@@ -274,7 +274,9 @@ final class ChangeDetector {
       return new Change.Operation(key.name(), operatedOn(is).or(() -> operatedOn(was)));
     }
     if (is(key, ResourceKind.PROTECTION_ZONE)) {
-      return isStatusOnly(was, is) ? new Change.Machines(key.namespace(), Set.of()) : EVERYTHING;
+      return isZoneReport(key, was, is)
+          ? new Change.Machines(key.namespace(), Set.of())
+          : EVERYTHING;
     }
     boolean alias =
         is(key, ResourceKind.ALIAS_PROTECTION_GROUP) || is(key, ResourceKind.ALIAS_FAILOVER);
@@ -287,10 +289,11 @@ final class ChangeDetector {
    * Whether only the status of a ProtectionZone has changed. Site health and usage change it
    * frequently, and no decision depends on it.
    */
-  private static boolean isStatusOnly(
-      @Nullable CustomResourceFact was, @Nullable CustomResourceFact is) {
-    return was != null
-        && is != null
+  static boolean isZoneReport(
+      FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+    return before instanceof CustomResourceFact was
+        && after instanceof CustomResourceFact is
+        && is(key, ResourceKind.PROTECTION_ZONE)
         && sameSpec(was, is)
         && was.meta().deleting() == is.meta().deleting()
         && was.status().path("conditions").equals(is.status().path("conditions"));

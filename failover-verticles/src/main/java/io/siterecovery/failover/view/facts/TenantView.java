@@ -86,7 +86,8 @@ public final class TenantView {
 
   /**
    * Changes with each object and DRBD state, and when a cluster's reachability changes. Unlike
-   * {@link #version}, it does not change with heartbeats, or with the counters of a busy disk.
+   * {@link #version}, it does not change with heartbeats, with the counters of a busy disk, or with
+   * the renewed status of the ProtectionZone.
    */
   public long factsVersion() {
     return factsVersion;
@@ -154,7 +155,9 @@ public final class TenantView {
       return;
     }
     version++;
-    factsVersion++;
+    if (!ChangeDetector.isZoneReport(key, before, fact)) {
+      factsVersion++;
+    }
     // Computed twice, with the links before the change and with those after it. A new object
     // has no earlier links and a deleted one no later ones. That side is left out: a change
     // without links would count for all groups.

@@ -2,13 +2,16 @@ package io.siterecovery.failover.view.facts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.siterecovery.events.cluster.ConfigurationFact;
+import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -33,5 +36,27 @@ class FactsVersionTest {
         new FactKey("cluster1", ResourceKind.SECRET.qualified(), "shop", "s"),
         new ConfigurationFact(new ObjectMeta("u", "1", 1, NOON, null, Map.of())));
     assertThat(view.factsVersion()).isEqualTo(first + 3);
+  }
+
+  @Test
+  void a_renewed_status_of_the_zone_keeps_the_observations_but_a_new_condition_does_not() {
+    TenantView view = new TenantView(_ -> {});
+    FactKey zone =
+        new FactKey(FactKey.QUORUM, ResourceKind.PROTECTION_ZONE.qualified(), "dr-prod", "prod");
+    view.apply(zone, zone("1", "reportedAt"));
+    long first = view.factsVersion();
+
+    view.apply(zone, zone("2", "reportedAt"));
+    assertThat(view.factsVersion()).isEqualTo(first);
+    view.apply(zone, zone("3", "conditions"));
+    assertThat(view.factsVersion()).isGreaterThan(first);
+  }
+
+  private static CustomResourceFact zone(String version, String statusField) {
+    return new CustomResourceFact(
+        new ObjectMeta("u", version, 1, NOON, null, Map.of()),
+        List.of(),
+        JsonNodeFactory.instance.objectNode(),
+        JsonNodeFactory.instance.objectNode().put(statusField, version));
   }
 }
