@@ -75,7 +75,7 @@ class Node:
         uid = pod["metadata"]["uid"]
         if uid not in self._pods:
             self._pods[uid] = Pod(self._cluster, pod, next(self._pod_numbers))
-        self._pods[uid].reconcile()
+        self._pods[uid].reconcile(pod)
 
 
 def is_deleted(pod: Json) -> bool:

@@ -18,6 +18,11 @@ def pod_path(pod: Json) -> str:
     return f"/api/v1/namespaces/{pod['metadata']['namespace']}/pods/{pod['metadata']['name']}"
 
 
+def is_shown_ready(pod: Json) -> bool:
+    conditions = pod["status"].get("conditions", [])
+    return any(c["type"] == "Ready" and c["status"] == "True" for c in conditions)
+
+
 class Pod:
     def __init__(self, cluster: Cluster, pod: Json, number: int) -> None:
         self._cluster = cluster
@@ -34,7 +39,8 @@ class Pod:
         shutil.rmtree(self._folder, ignore_errors=True)
         create_network(self._network, self._address)
 
-    def reconcile(self) -> None:
+    def reconcile(self, current: Json) -> None:
+        self._pod["status"] = current["status"]
         if time.time() - self._filled_at > REFILL_SECONDS:
             self._inputs.fill_volumes(self._folder / "volumes")
             self._filled_at = time.time()
@@ -76,7 +82,8 @@ class Pod:
         return self._reported_ready or passes_probe(container, self._address)
 
     def _report(self, ready: bool) -> None:
-        if ready == self._reported_ready:
+        # After a late heartbeat, Kubernetes marks the pod as not ready until its node objects.
+        if ready == self._reported_ready == is_shown_ready(self._pod):
             return
         now = timestamp()
         conditions = [
