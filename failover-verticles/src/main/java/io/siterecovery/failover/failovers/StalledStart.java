@@ -8,20 +8,25 @@ import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether the VMs of one failover wait for disks that cannot be attached. An emergency
- * failover has not checked that before. Nothing waits for the answer, and a start that takes its
- * usual time causes no call.
+ * failover has not checked that before. Nothing waits for the answer. In the recovery of a site,
+ * hundreds of starts are merely slow, so a check that finds nothing is repeated less and less
+ * often.
  */
 final class StalledStart {
 
   /** A repaired driver causes no event. */
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
+  private static final Duration MAX_INTERVAL = Duration.ofSeconds(40);
+
+  private Duration interval = INTERVAL;
   private @Nullable Instant due;
   private List<Obstacle> found = List.of();
 
@@ -33,7 +38,11 @@ final class StalledStart {
     if (due == null) {
       due = now.plus(INTERVAL);
     } else if (!now.isBefore(due)) {
-      due = now.plus(INTERVAL);
+      interval =
+          found.isEmpty()
+              ? Collections.min(List.of(interval.multipliedBy(2), MAX_INTERVAL))
+              : INTERVAL;
+      due = now.plus(interval);
       GroupFit fit = new GroupFit(group);
       reader
           .read(fit.volumes(target), Optional.empty(), target, StorageReader.TIMEOUT)
