@@ -159,7 +159,9 @@ public final class DeploymentFindings {
                               .site(site)
                               .filter(status -> status.verdict().equals("LinkDown"))
                               .isPresent());
-      case FAILBACK_PENDING -> !state.runs().isEmpty() || !state.areSitesHealthy();
+      // A site that has just become unreachable still counts as healthy for some seconds.
+      case FAILBACK_PENDING ->
+          !state.runs().isEmpty() || !state.areSitesHealthy() || !state.complete();
       default -> type.symptom && !state.areSitesHealthy() && !state.areAgentsRestarting();
     };
   }

@@ -50,6 +50,7 @@ class DeploymentFindingsTest {
   private final List<UnusedDisk> unused = new ArrayList<>();
   private final List<ReplacedDisk> replaced = new ArrayList<>();
   private Instant now = START;
+  private boolean complete = true;
   private @Nullable Instant sitesSince;
   private String agents = "node agents reporting";
 
@@ -186,6 +187,13 @@ class DeploymentFindingsTest {
     assertThat(findings().getFirst().since()).isEqualTo(START.minusSeconds(600));
     verdicts.put("east", "SiteDown");
     assertThat(reasons()).containsExactly("SiteDown", "RunWaiting Approve", "LostForGood");
+  }
+
+  @Test
+  void no_failback_is_advised_while_a_site_is_in_doubt() {
+    web.put("activeCluster", "west");
+    complete = false;
+    assertThat(reasons()).containsExactly("Checking");
   }
 
   @Test
@@ -515,7 +523,7 @@ class DeploymentFindingsTest {
             SITES,
             ResourceJson.read("status", zone, ProtectionZoneStatus.class),
             true,
-            true,
+            complete,
             groups.entrySet().stream().map(one -> stored(one.getKey(), one.getValue())).toList(),
             failovers,
             runs,
