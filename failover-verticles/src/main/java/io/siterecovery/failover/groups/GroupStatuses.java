@@ -7,7 +7,6 @@ import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.runtime.ChangeWindow;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
@@ -16,7 +15,6 @@ import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.platform.Urgency;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +68,6 @@ final class GroupStatuses {
    * and rewritten moments later, which slows down a takeover of hundreds of deployments.
    */
   private static final Duration INITIAL_LIST_TIMEOUT = Duration.ofSeconds(10);
-
-  /**
-   * How long statuses wait after a site has become unreachable. Its own status is confirmed in that
-   * time, and must not wait for the CPU behind statuses that the confirmation outdates anyway.
-   */
-  private static final Duration SITE_STATUS_LEAD = Diagnosis.TO_CONFIRM.plusSeconds(1);
 
   /**
    * A group whose status may have to be written.
@@ -191,14 +183,6 @@ final class GroupStatuses {
         startedAt.map(start -> start.plus(INITIAL_LIST_TIMEOUT)).filter(now::isBefore);
     if (!moves && listed.isPresent() && views.isBeingListed()) {
       return postpone(group, latest, listed.get());
-    }
-    Optional<Instant> confirmed =
-        views
-            .lastLossOfContact()
-            .map(since -> Collections.min(List.of(since, latest.since())).plus(SITE_STATUS_LEAD))
-            .filter(now::isBefore);
-    if (!moves && confirmed.isPresent()) {
-      return postpone(group, latest, confirmed.get());
     }
     Duration delay = moves ? FAILOVER_INTERVAL : maxDelay(group);
     Instant last = latest.since().plus(delay);

@@ -3,7 +3,6 @@ package io.siterecovery.failover.view;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
-import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineDefinition;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.definition.SyncResult;
@@ -211,15 +210,6 @@ public final class GroupViews {
         .filter(r -> !r.reachable())
         .filter(r -> r.since().plus(Diagnosis.TO_CONFIRM).isBefore(now))
         .isPresent();
-  }
-
-  /** Since when a site is unreachable; the later time if both are. */
-  public Optional<Instant> lastLossOfContact() {
-    return sites().stream()
-        .flatMap(site -> view.reachability(site.name()).stream())
-        .filter(site -> !site.reachable())
-        .map(ReachabilityFact::since)
-        .max(Comparator.naturalOrder());
   }
 
   /** Whether the deployment is being removed, or is releasing the group's namespace. */

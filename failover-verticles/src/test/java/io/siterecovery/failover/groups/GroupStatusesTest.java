@@ -86,17 +86,6 @@ class GroupStatusesTest {
     assertThat(composed).hasSize(2);
   }
 
-  @Test
-  void it_lets_the_status_of_a_lost_site_go_first_but_only_once() {
-    listed("west", true);
-    view.apply(FactKey.reachability("east"), new ReachabilityFact(false, true, START, "id", ""));
-    statuses.enqueue(GROUP);
-    time.pass(Duration.ofSeconds(10));
-    statuses.enqueue(GROUP);
-    time.pass(Duration.ofSeconds(1));
-    assertThat(composed).containsExactly(START.plusSeconds(4), START.plusMillis(10_100));
-  }
-
   /** Each heartbeat arrives 2.5 s old, so the view is behind for the second half of each second. */
   @Test
   void a_view_that_is_behind_at_every_attempt_delays_it_by_ten_seconds() {
