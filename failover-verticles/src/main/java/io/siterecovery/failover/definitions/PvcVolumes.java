@@ -77,6 +77,16 @@ record PvcVolumes(TenantView view, Direction direction) {
     return volumeOf(direction.from(), pvc).filter(volume -> !isFreeFor(volume, pvc)).isPresent();
   }
 
+  /**
+   * Whether the standby site has reported the PVC, and the volume that it names. The PVC can be
+   * created first, if it was bound after its last report.
+   */
+  boolean isCompleteAtStandby(ObjectRef pvc) {
+    return view.list(direction.to().name(), pvc.kind(), pvc.namespace()).containsKey(pvc.name())
+        && volumeOf(direction.to(), pvc).stream()
+            .allMatch(name -> volume(direction.to(), name).isPresent());
+  }
+
   private boolean isFreeFor(String volume, ObjectRef pvc) {
     return volume(direction.to(), volume)
         .filter(pv -> pv.phase().equals("Available"))

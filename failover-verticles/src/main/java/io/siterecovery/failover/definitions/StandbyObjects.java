@@ -59,7 +59,7 @@ record StandbyObjects(
   @Override
   public boolean isAvailable(ObjectRef id) {
     if (id.kind().equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)) {
-      return exists(id)
+      return new PvcVolumes(view, memory.direction).isCompleteAtStandby(id)
           && member().disks().stream()
               .filter(disk -> disk.claim().equals(id.name()))
               .noneMatch(disk -> addedDisks().staysAt(activeSite(), member(), disk));

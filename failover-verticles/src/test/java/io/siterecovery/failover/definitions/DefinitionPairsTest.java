@@ -269,6 +269,8 @@ class DefinitionPairsTest {
     var standby =
         new StandbyObjects(view, views(), observed, new SyncCache(DIRECTION, true, 1), "vm");
     var pvc = new ObjectRef(ResourceKind.PERSISTENT_VOLUME_CLAIM, "shop", "new");
+    assertThat(standby.isAvailable(pvc)).as("before its PV is copied").isFalse();
+    volume("west", "pv-3", "Bound", "new");
     assertThat(standby.replacesDisk() || standby.isAvailable(pvc)).isEqualTo(synced);
   }
 
