@@ -198,10 +198,10 @@ class MemberRemovalTest {
   }
 
   @Test
-  void a_definition_that_is_not_ours_stays_and_stays_fenced() {
+  void a_standby_vm_that_we_did_not_create_is_kept_and_stays_fenced() {
     there = member(true, false, false, false);
     assertThat(steps())
-        .as("first where it is held: whoever still has a token there holds the other")
+        .as("the token at the active site is removed first")
         .containsExactly(new Step.RemoveToken(SOURCE, "vm", here.vm().orElseThrow()));
     here = member(false, false, true, true);
     assertThat(steps())
