@@ -47,6 +47,8 @@ public final class GroupEffects {
           fences.unfence(e.cluster(), group.namespace(), e.observed(), e.vms());
       case GroupEffect.MakeCopy e -> objects.makeCopy(group, e);
       case GroupEffect.UpdateCopy e -> objects.updateCopy(group, e);
+      case GroupEffect.SetRunning e ->
+          objects.setDesiredState(e.cluster(), group, e.observed(), true);
       case GroupEffect.Settle e -> objects.settle(group, e);
       case GroupEffect.RecordOrigin e -> objects.recordOrigin(group, e);
       case GroupEffect.RecordLabels e -> objects.recordLabels(group, e);

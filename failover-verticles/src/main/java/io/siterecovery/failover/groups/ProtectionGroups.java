@@ -292,6 +292,7 @@ public final class ProtectionGroups implements Capability {
               "ownership " + w.next().owner() + " epoch " + w.next().epoch();
           case GroupEffect.MakeCopy c -> "copy the group to " + c.cluster();
           case GroupEffect.UpdateCopy c -> "update the copy on " + c.cluster();
+          case GroupEffect.SetRunning r -> "set desiredState to running on " + r.cluster();
           case GroupEffect.Settle s ->
               "reconcile user edits on "
                   + s.cluster().map(ClusterId::name).orElse(FactKey.QUORUM)

@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.group;
 
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupEffect.CreateOwnership;
-import io.siterecovery.failover.core.group.model.GroupEffect.UpdateCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.SetRunning;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteOwnership;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
@@ -17,7 +17,6 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
-import io.siterecovery.model.ProtectionGroupSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,13 +130,7 @@ public final class GroupPolicy {
     }
     Copy copy = outdated.get();
     boolean follows = copy.isManagedCopy() && power.isDefinedOnQuorumCluster();
-    return follows
-        ? List.of()
-        : List.of(
-            new UpdateCopy(
-                site.get().cluster(),
-                copy.meta().resourceVersion(),
-                copy.spec().withDesiredState("running")));
+    return follows ? List.of() : List.of(new SetRunning(site.get().cluster(), copy));
   }
 
   /**
@@ -153,9 +146,7 @@ public final class GroupPolicy {
     }
     Optional<Copy> outdated = next.flatMap(observed::site).flatMap(this::outdatedDesiredState);
     if (outdated.isPresent()) {
-      ProtectionGroupSpec running = outdated.get().spec().withDesiredState("running");
-      String version = outdated.get().meta().resourceVersion();
-      actions.add(new UpdateCopy(next.get(), version, running));
+      actions.add(new SetRunning(next.get(), outdated.get()));
     } else {
       Ownership taken =
           current

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupEffect.CreateOwnership;
-import io.siterecovery.failover.core.group.model.GroupEffect.UpdateCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.SetRunning;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteOwnership;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.ownership.Owner;
@@ -92,7 +92,7 @@ class ActiveSiteSelectionTest extends GroupScene {
     ownership = Optional.of(Ownership.unclaimed());
     writtenAt = Optional.empty();
     target.up().copied = true;
-    assertThat(only(UpdateCopy.class).spec().desiredState()).isEqualTo("running");
+    assertThat(only(SetRunning.class).cluster()).isEqualTo(TARGET);
     target.copyDesires = "running";
     assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(TARGET));
   }
@@ -216,9 +216,9 @@ class ActiveSiteSelectionTest extends GroupScene {
     ownership = Optional.of(Ownership.unclaimed());
     source.up().marked(CLOSED);
     target.up().marked(AT_TARGET).copied = true;
-    assertThat(only(UpdateCopy.class).spec().desiredState())
-        .as("what runs there is not stopped because nobody has shown the wish yet")
-        .isEqualTo("running");
+    assertThat(only(SetRunning.class).cluster())
+        .as("the VMs that run there are not stopped")
+        .isEqualTo(TARGET);
     target.copyDesires = "running";
     assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(TARGET));
     source.known = false;

@@ -14,8 +14,8 @@ import io.siterecovery.failover.core.group.model.GroupEffect.MakeCopy;
 import io.siterecovery.failover.core.group.model.GroupEffect.Means;
 import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.group.model.GroupEffect.Power;
+import io.siterecovery.failover.core.group.model.GroupEffect.SetRunning;
 import io.siterecovery.failover.core.group.model.GroupEffect.Unfence;
-import io.siterecovery.failover.core.group.model.GroupEffect.UpdateCopy;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteOwnership;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
@@ -125,7 +125,7 @@ class GroupPolicyTest extends GroupScene {
     desired = "stopped";
     source.specFault = Optional.of("a typo");
 
-    assertThat(only(UpdateCopy.class).spec().desiredState()).isEqualTo("running");
+    assertThat(only(SetRunning.class).cluster()).isEqualTo(SOURCE);
   }
 
   @Test
@@ -361,11 +361,7 @@ class GroupPolicyTest extends GroupScene {
     target.known = true;
     assertThat(actions())
         .anyMatch(a -> a instanceof PatchVm p && p.power() == Power.START)
-        .anyMatch(
-            a ->
-                a instanceof UpdateCopy u
-                    && u.cluster().equals(TARGET)
-                    && "running".equals(u.spec().desiredState()));
+        .anyMatch(a -> a instanceof SetRunning running && running.cluster().equals(TARGET));
     target.up().copyDesires = "running";
     assertThat(only(WriteOwnership.class).next()).isEqualTo(AT_TARGET.release().settled());
     ownership = Optional.of(AT_TARGET.release().settled());

@@ -75,6 +75,17 @@ class SpecReconciliationTest {
 
   /** The invalid group has no active site, and the correction is in the copy. */
   @Test
+  void a_pending_desired_state_does_not_record_an_edit_of_the_copy_as_synced() {
+    ownership = GroupScene.AT_TARGET.release();
+    copy = EDITED;
+    sourceReachable = false;
+
+    assertThat(GroupPolicy.decide(observe()).actions())
+        .contains(new GroupEffect.SetRunning(TARGET, accord().copy()))
+        .noneMatch(UpdateCopy.class::isInstance);
+  }
+
+  @Test
   void an_invalid_group_can_be_corrected_in_its_copy() {
     ownership = Ownership.unclaimed().takenBy("us");
     members =

@@ -255,6 +255,8 @@ final class GroupMutants {
       case GroupEffect.CreateOwnership c -> c.toString() + c.hashCode();
       case GroupEffect.WriteOwnership w -> "own" + w.observed().resourceVersion() + w.next();
       case GroupEffect.MakeCopy c -> "copy" + c.cluster() + c.copyOf();
+      case GroupEffect.SetRunning r ->
+          "update" + r.cluster() + r.observed().meta().resourceVersion();
       case GroupEffect.UpdateCopy c -> "update" + c.cluster() + c.resourceVersion();
       case GroupEffect.Settle s -> "settle" + s.cluster() + s.observed().meta().resourceVersion();
       case GroupEffect.RecordOrigin c -> "origin" + c.cluster() + c.resourceVersion();

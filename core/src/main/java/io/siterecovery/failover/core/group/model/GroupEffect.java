@@ -30,6 +30,7 @@ public sealed interface GroupEffect {
       case Unfence e -> Optional.of(e.cluster());
       case MakeCopy e -> Optional.of(e.cluster());
       case UpdateCopy e -> Optional.of(e.cluster());
+      case SetRunning e -> Optional.of(e.cluster());
       case Settle e -> e.cluster();
       case RecordOrigin e -> Optional.of(e.cluster());
       case RecordLabels e -> Optional.of(e.cluster());
@@ -158,7 +159,13 @@ public sealed interface GroupEffect {
   record MakeCopy(ClusterId cluster, ProtectionGroupSpec spec, String copyOf, String origin)
       implements GroupEffect {}
 
-  /** Changes the spec of the group's object on a cluster. */
+  /**
+   * Sets {@code desiredState: running}. Unlike {@link UpdateCopy}, it does not record the spec as
+   * synced: an edit that the original still lacks would then be overwritten.
+   */
+  record SetRunning(ClusterId cluster, Copy observed) implements GroupEffect {}
+
+  /** Writes the spec of the original to a copy, and records it as synced. */
   record UpdateCopy(ClusterId cluster, String resourceVersion, ProtectionGroupSpec spec)
       implements GroupEffect {}
 
