@@ -115,6 +115,8 @@ class ConsistencyGroupE2E {
     in.world.powerOn("cluster1");
     in.world.healReplication();
     eventually(() -> db.status(in.dr, "{..volumes[*].standby}"), "Diverged");
+    // Until its node reports again, the replica looks as it did before the power cut.
+    eventually(() -> db.status(in.dr, "{..divergence.until}"), "Z");
     succeeds("reprotect db -n production --discard --yes --accept-loss");
     db.failOver(in.dr, in.primary);
   }

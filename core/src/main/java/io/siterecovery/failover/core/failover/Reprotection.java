@@ -125,7 +125,8 @@ public final class Reprotection {
             .filter(d -> !request.discards().contains(d.id()))
             .toList();
     if (!unapproved.isEmpty()) {
-      return Optional.of(new ReprotectCause.ApprovalNeeded(group, unapproved));
+      return Optional.of(
+          new ReprotectCause.ApprovalNeeded(group, unapproved, !request.discards().isEmpty()));
     }
     List<DrbdCommand> manual =
         Stream.concat(repair.commands().stream(), approvedResyncs().stream())

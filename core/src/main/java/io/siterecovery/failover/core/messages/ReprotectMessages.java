@@ -19,7 +19,9 @@ final class ReprotectMessages {
       case ReprotectCause.ApprovalNeeded c ->
           Message.of(
                   Reason.APPROVAL_NEEDED,
-                  "replicas of %s have diverged, and discarding their changes requires your approval",
+                  c.isOutdated()
+                      ? "nothing was discarded, because the diverged data of %s is not what you approved. A VM may have written more, or a node may have reported more since"
+                      : "replicas of %s have diverged, and discarding their changes requires your approval",
                   c.group())
               .next("review and approve it: %s", Commands.reprotectDiscarding(c.group()))
               .details(

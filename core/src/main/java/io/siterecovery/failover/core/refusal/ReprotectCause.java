@@ -9,7 +9,11 @@ public sealed interface ReprotectCause extends Cause {
 
   record NotActiveSite(GroupId group, ClusterId site) implements ReprotectCause {}
 
-  record ApprovalNeeded(GroupId group, List<DivergedReplica> replicas) implements ReprotectCause {}
+  /**
+   * @param isOutdated whether the request has an approval, but for other data
+   */
+  record ApprovalNeeded(GroupId group, List<DivergedReplica> replicas, boolean isOutdated)
+      implements ReprotectCause {}
 
   record AgentsCannotReconnect(GroupId group, String why) implements ReprotectCause {}
 

@@ -24,6 +24,7 @@ import io.siterecovery.failover.core.failover.FailoverState.DryRunPassed;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
+import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.repair.DrbdCommand;
@@ -179,6 +180,7 @@ class ReprotectionTest {
   void nothing_is_discarded_without_an_approval() {
     approved = List.of();
     assertRefused(PENDING, "ApprovalNeeded");
+    assertThat(refusal()).contains("requires your approval");
   }
 
   @Test
@@ -187,6 +189,7 @@ class ReprotectionTest {
         new Generation(
             WROTE_ALONE.currentUuid(), WROTE_ALONE.bitmapUuid(), WROTE_ALONE.writtenKib() + 4);
     assertRefused(PENDING, "ApprovalNeeded");
+    assertThat(refusal()).contains("is not what you approved");
   }
 
   @Test
@@ -258,6 +261,10 @@ class ReprotectionTest {
   private void assertRefused(Pending pending, String reason) {
     assertThat(((Failed) evaluate(pending)).why().reason()).isEqualTo(reason);
     assertThat(commands()).isEmpty();
+  }
+
+  private String refusal() {
+    return Message.of(((Failed) evaluate(PENDING)).why().cause()).summary();
   }
 
   private FailoverState evaluate(Pending pending) {
