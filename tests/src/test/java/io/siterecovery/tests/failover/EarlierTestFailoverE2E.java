@@ -195,7 +195,7 @@ class EarlierTestFailoverE2E {
   /** One test, whose instance is killed after each call that changes something in LINSTOR. */
   @Test
   void a_control_plane_that_is_killed_at_each_step_leaves_the_snapshots_and_nothing_else() {
-    SnapshottedVm vm = SnapshottedVm.protect(in, "killed", TWO_SITES);
+    SnapshottedVm vm = SnapshottedVm.protect(in, "orphaned", TWO_SITES);
     Point night = vm.firstSnapshot();
     List<String> before = linstor.leftovers();
     Set<String> steps = ConcurrentHashMap.newKeySet();
@@ -206,7 +206,7 @@ class EarlierTestFailoverE2E {
           }
         });
     try {
-      in.dr.apply(manifest(NAMESPACE, "killed", night.time()));
+      in.dr.apply(manifest(NAMESPACE, "orphaned", night.time()));
       awaitRemoval(in.dr);
     } finally {
       linstor.setListener((_, _) -> {});

@@ -37,6 +37,9 @@ record SnapshottedVm(FailoverWorld in, String name) {
   }
 
   static SnapshottedVm protect(FailoverWorld in, String name, String layout) {
+    assertThat(in.primary.field("vm", name, NAMESPACE, "{.metadata.name}"))
+        .as("a VM of this name from another test, which has used the same world")
+        .isEmpty();
     in.world.addVm(NAMESPACE, name, DiskLayout.parse(layout));
     return new SnapshottedVm(in, name).protect();
   }
