@@ -147,6 +147,8 @@ const scenarios = {
     await rowAction(page, 'group-2', 'Fail over to dublin');
     await click(page, 'Fail over 3 VMs');
     assert.match(await page.getByRole('timer').first().innerText(), /^\d+ s$/);
+    // The next scenario must not see the history change.
+    await row(page, 'group-2', 'Completed').waitFor();
   },
 
   async tabs({ api, site, browser }) {
