@@ -95,6 +95,12 @@ public final class FailureMessages {
               "%s is the active site, but no VM was started there: %s",
               c.target(),
               c.notRecovered());
+      case FailureCause.TargetDidNotStart c when c.vms().reachable() && c.vms().vms().isEmpty() ->
+          Message.of(
+                  Reason.TARGET_DID_NOT_START,
+                  "%s is the active site, but the group has no VMs there",
+                  c.target())
+              .next("check whether they were deleted or have left the group: pgctl status");
       case FailureCause.TargetDidNotStart c ->
           Message.of(
                   Reason.TARGET_DID_NOT_START,

@@ -25,6 +25,7 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Remains;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -134,6 +135,14 @@ class AfterTransferTest extends FailoverScene {
     Refusal why = new Refusal("X", "x");
     assertThat(decide(new RollingBack(accepted(), why, LATER)).next())
         .isInstanceOf(StartingVms.class);
+  }
+
+  @Test
+  void a_group_that_has_lost_its_last_vm_fails_with_that_cause() {
+    world.ownership = GRANTED;
+    world.target = new Side(true, List.of());
+    Failed failed = (Failed) decide(new StartingVms(accepted(), PAST)).next();
+    assertThat(Message.of(failed.why().cause()).summary()).endsWith("the group has no VMs there");
   }
 
   @Test
