@@ -2,6 +2,7 @@ package io.siterecovery.failover.groups;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
@@ -47,6 +48,7 @@ public final class MemberRemovals implements Capability {
   private final MemberRemovalEffects effects;
   private final PowerEvents events;
   private final OwnershipStore ownerships;
+  private final GroupObjects groupObjects;
   private final Predicate<GroupId> isSyncing;
   private final ReconcileQueue<GroupId> queue;
   private final Map<GroupId, Instant> goneSince = new HashMap<>();
@@ -67,6 +69,7 @@ public final class MemberRemovals implements Capability {
             services.ports(), services.view(), services.ownerships(), services.fences());
     this.events = new PowerEvents(services.ports(), services.deferred());
     this.ownerships = services.ownerships();
+    this.groupObjects = new GroupObjects(services.ports(), services.view());
     this.queue = runtime.queue(_ -> Urgency.TELLS, this::reconcile);
   }
 
@@ -158,6 +161,10 @@ public final class MemberRemovals implements Capability {
     if (!isOwnershipUnchanged(group, observed)) {
       return Optional.empty();
     }
+    if (decision.steps().stream().anyMatch(Step.Delete.class::isInstance)
+        && !areMembersUnchanged(group, observed)) {
+      return Optional.of(runtime.now().plus(BETWEEN_STEPS));
+    }
     List<Future<?>> running = new ArrayList<>();
     for (Step step : decision.steps()) {
       LOG.atInfo()
@@ -185,6 +192,22 @@ public final class MemberRemovals implements Capability {
   private boolean isOwnershipUnchanged(GroupId group, GroupObservation observed) {
     Optional<Ownership> now = await(ownerships.read(group)).map(ObservedOwnership::ownership);
     return now.equals(observed.ownership().map(ObservedOwnership::ownership));
+  }
+
+  /**
+   * Asks the sites themselves. The grace period also passes while the view lags or this instance is
+   * paused, and a VM may have been added again in that time.
+   */
+  private boolean areMembersUnchanged(GroupId group, GroupObservation observed) {
+    await(
+        Future.all(
+            observed.sites().stream()
+                .map(site -> groupObjects.refresh(site.cluster(), group))
+                .toList()));
+    return views
+        .observe(group, runtime.instanceId(), runtime.now())
+        .desiredMembers()
+        .equals(observed.desiredMembers());
   }
 
   private static String describe(Step step) {

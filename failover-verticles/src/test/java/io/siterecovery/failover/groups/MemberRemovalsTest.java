@@ -47,6 +47,9 @@ class MemberRemovalsTest {
   private final TenantView view = new TenantView(changes::add);
   private final ManualTime time = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
   private final List<String> patched = new ArrayList<>();
+  private final List<String> deleted = new ArrayList<>();
+  private List<String> storedMembers = List.of("other");
+  private boolean originalExists;
   private final DeploymentServices services =
       SampleServices.of(
           view,
@@ -107,6 +110,31 @@ class MemberRemovalsTest {
     assertThat(patched).containsExactly("old");
   }
 
+  @Test
+  void the_copy_of_a_vm_that_left_its_group_is_deleted_after_the_grace_period() {
+    startRemoval();
+    time.pass(Duration.ofSeconds(9));
+    assertThat(deleted).isEmpty();
+    time.pass(Duration.ofSeconds(1));
+    assertThat(deleted).contains("old");
+  }
+
+  @Test
+  void but_not_if_the_vm_was_added_again_while_the_view_lagged() {
+    startRemoval();
+    time.pass(Duration.ofSeconds(9));
+    storedMembers = List.of("other", "old");
+    time.pass(Duration.ofMinutes(1));
+    assertThat(deleted).isEmpty();
+  }
+
+  private void startRemoval() {
+    originalExists = true;
+    machine("east", Map.of(), null);
+    machine("west", Map.of(ApiGroups.COPY_OF, "east-uid", ApiGroups.SEAL, "west-uid"), null);
+    new MemberRemovals(services, _ -> false).enqueue(GROUP);
+  }
+
   private static FactKey vm(String site) {
     return new FactKey(site, ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "old");
   }
@@ -141,7 +169,13 @@ class MemberRemovalsTest {
     return switch (method) {
       case "name" -> "east";
       case String m when m.equals("get") && arguments[0].equals(ResourceKind.VIRTUAL_MACHINE) ->
-          Future.succeededFuture(Optional.empty());
+          Future.succeededFuture(Optional.of(object(Map.of())).filter(_ -> originalExists));
+      case String m when m.equals("get") && arguments[0].equals(ResourceKind.PROTECTION_GROUP) ->
+          Future.succeededFuture(Optional.of(storedGroup()));
+      case "delete" -> {
+        deleted.add((String) arguments[2]);
+        yield Future.succeededFuture();
+      }
       case "get" ->
           Future.succeededFuture(
               Optional.of(
@@ -153,6 +187,16 @@ class MemberRemovalsTest {
       }
       default -> throw new UnsupportedOperationException(method);
     };
+  }
+
+  private GenericKubernetesResource storedGroup() {
+    GenericKubernetesResource group =
+        object(
+            Map.of("virtualMachines", storedMembers.stream().map(n -> Map.of("name", n)).toList()));
+    group.getMetadata().setName(GROUP.name());
+    group.getMetadata().setResourceVersion(String.valueOf(storedMembers.size()));
+    group.getMetadata().setGeneration((long) storedMembers.size());
+    return group;
   }
 
   private static GenericKubernetesResource object(Map<?, ?> spec) {
