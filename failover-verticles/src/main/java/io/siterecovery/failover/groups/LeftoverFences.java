@@ -87,7 +87,7 @@ public final class LeftoverFences implements Capability {
             .addKeyValue("vm", namespace + "/" + entry.here().name())
             .addKeyValue("cluster", entry.site())
             .log("unfencing a VM that is in no group");
-        running.add(effects.execute(group, removal.get(), Set.of()));
+        running.add(effects.unfenceLast(group, removal.get()));
       }
     }
     await(Future.join(running));

@@ -8,11 +8,8 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.adapter.Deletions;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
-import io.siterecovery.failover.adapter.ObjectUsers;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
-import io.siterecovery.failover.adapter.RetainedVolumes;
-import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.membership.AffinityPolicy;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
@@ -23,13 +20,11 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
-import io.siterecovery.platform.KubernetesFailure;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.stream.Collectors;
 
 /** Releases VMs that were removed from their group, and deletes the resources synced for them. */
 public final class MemberRemovalEffects {
@@ -40,6 +35,7 @@ public final class MemberRemovalEffects {
   private final FenceWrites fences;
   private final GroupEffects effects;
   private final Deletions deletions;
+  private final RemovedCopies copies;
   private final AffinityWrites affinities;
 
   public MemberRemovalEffects(
@@ -49,85 +45,67 @@ public final class MemberRemovalEffects {
     this.ownerships = ownerships;
     this.fences = fences;
     this.deletions = new Deletions(ports);
+    this.copies = new RemovedCopies(ports, view);
     this.affinities = new AffinityWrites(ports, view);
     this.effects = new GroupEffects(ports, view, ownerships, fences, new GroupObjects(ports, view));
   }
 
-  /** The copies in these steps that other workloads use. One scan covers all removed VMs. */
+  /** The writes of a step, which are sent only if the step is still wanted. */
+  @FunctionalInterface
+  public interface Writes {
+    Future<?> send();
+  }
+
   Future<Set<Used>> inUse(GroupId group, List<MemberRemoval.Step> steps) {
-    List<MemberRemoval.Step.Delete> deletes =
-        steps.stream()
-            .filter(MemberRemoval.Step.Delete.class::isInstance)
-            .map(MemberRemoval.Step.Delete.class::cast)
-            .toList();
-    if (deletes.isEmpty()) {
-      return Future.succeededFuture(Set.of());
-    }
-    return new ObjectUsers(
-            ports.cluster(deletes.getFirst().at().name()),
-            group.namespace(),
-            deletes.stream().map(step -> step.vm().name()).collect(Collectors.toSet()))
-        .inUse(
-            deletes.stream()
-                .flatMap(step -> step.copies().stream())
-                .map(MemberRemoval.ManagedObject::asUsed)
-                .collect(Collectors.toSet()));
+    return copies.inUse(group, steps);
   }
 
   /**
-   * Each write has a UID or resourceVersion precondition, so it cannot affect a new object with the
-   * same name.
+   * Does the part of a step that is harmless if the step is abandoned. Each of the remaining writes
+   * has a UID or resourceVersion precondition, so it cannot affect a new object with the same name.
    */
-  public Future<?> execute(GroupId group, MemberRemoval.Step step, Set<Used> inUse) {
+  public Future<Writes> prepare(GroupId group, MemberRemoval.Step step, Set<Used> inUse) {
     return switch (step) {
       case MemberRemoval.Step.Hold(_, var holds) ->
-          Future.join(holds.stream().map(hold -> effects.execute(group, hold)).toList());
-      case MemberRemoval.Step.Delete copies ->
-          requireOriginal(group, copies)
-              .compose(_ -> delete(copies.at(), copies.unused(inUse)))
-              .compose(_ -> delete(copies.at(), List.of(copies.vm())));
-      case MemberRemoval.Step.RemoveToken(var at, var vm, var observed, var retained) ->
-          Future.join(retained.stream().map(volume -> restoreReclaimPolicy(at, volume)).toList())
-              .transform(_ -> removeAffinity(group, at, vm, observed))
-              .compose(left -> removeFencingToken(group, at, vm, left));
+          ready(
+              () -> Future.join(holds.stream().map(hold -> effects.execute(group, hold)).toList()));
+      case MemberRemoval.Step.Delete delete ->
+          copies
+              .unseal(group, delete, inUse)
+              .compose(unsealed -> ready(() -> copies.delete(unsealed)));
+      case MemberRemoval.Step.RemoveToken token -> ready(() -> removeToken(group, token));
       case MemberRemoval.Step.Unfence(var at, var observed, var vms) ->
-          fences.unfence(at, group.namespace(), observed, vms);
-      case MemberRemoval.Step.UnfenceLast(var at, var observed, var vms, var goneFrom) ->
-          absent(goneFrom, group.namespace(), vms)
-              .compose(
-                  absent ->
-                      absent.isEmpty()
-                          ? Future.succeededFuture()
-                          : fences.unfence(at, group.namespace(), observed, absent));
+          ready(() -> fences.unfence(at, group.namespace(), observed, vms));
+      case MemberRemoval.Step.UnfenceLast last -> ready(() -> unfenceLast(group, last));
       case MemberRemoval.Step.ForgetLeftBehind(var observed, var vms) ->
-          ownerships.write(group, observed, observed.ownership().recalled(vms));
+          ready(() -> ownerships.write(group, observed, observed.ownership().recalled(vms)));
       case MemberRemoval.Step.RetireOwnership(var observed) ->
-          ownerships.write(group, observed, observed.ownership().retired());
+          ready(() -> ownerships.write(group, observed, observed.ownership().retired()));
       case MemberRemoval.Step.ForgetOwnership(var observed) ->
-          deleted(ownerships.delete(group, observed, deletions));
+          ready(() -> deleted(ownerships.delete(group, observed, deletions)));
     };
   }
 
-  /** Asks the active site itself, because its watch may not have reported a deletion yet. */
-  private Future<?> requireOriginal(GroupId group, MemberRemoval.Step.Delete copies) {
-    if (MemberRemoval.isDisposable(group)) {
-      return Future.succeededFuture();
-    }
-    KubernetesApi active =
-        copies.at().name().equals(ports.tenant().primary()) ? ports.dr() : ports.primary();
-    return active
-        .get(ResourceKind.VIRTUAL_MACHINE, group.namespace(), copies.vm().name())
+  private static Future<Writes> ready(Writes writes) {
+    return Future.succeededFuture(writes);
+  }
+
+  private Future<?> removeToken(GroupId group, MemberRemoval.Step.RemoveToken step) {
+    return Future.join(
+            step.retained().stream()
+                .map(volume -> restoreReclaimPolicy(step.at(), volume))
+                .toList())
+        .transform(_ -> removeAffinity(group, step.at(), step.vm(), step.observed()))
+        .compose(left -> removeFencingToken(group, step.at(), step.vm(), left));
+  }
+
+  Future<?> unfenceLast(GroupId group, MemberRemoval.Step.UnfenceLast step) {
+    return absent(step.goneFrom(), group.namespace(), step.vms())
         .compose(
-            found ->
-                found.filter(vm -> vm.getMetadata().getDeletionTimestamp() == null).isPresent()
+            absent ->
+                absent.isEmpty()
                     ? Future.succeededFuture()
-                    : Future.failedFuture(
-                        new KubernetesFailure(
-                            KubernetesFailure.Reason.CONFLICT,
-                            409,
-                            "the original of VM "
-                                + copies.vm().name()
-                                + " has just been deleted")));
+                    : fences.unfence(step.at(), group.namespace(), step.observed(), absent));
   }
 
   private Future<Set<String>> absent(ClusterId at, String namespace, Set<String> vms) {
@@ -147,30 +125,6 @@ public final class MemberRemovalEffects {
                                 }))
                 .toList())
         .map(_ -> absent);
-  }
-
-  /** Deletes all objects, or none if one of the volumes is not retained. */
-  private Future<?> delete(ClusterId at, List<MemberRemoval.ManagedObject> objects) {
-    KubernetesApi cluster = ports.cluster(at.name());
-    return Future.all(
-            objects.stream()
-                .filter(o -> o.kind().equals(ResourceKind.PERSISTENT_VOLUME))
-                .map(o -> RetainedVolumes.check(cluster, o.name()))
-                .toList())
-        .compose(_ -> Future.join(objects.stream().map(o -> deleted(delete(cluster, o))).toList()));
-  }
-
-  private Future<Void> delete(KubernetesApi cluster, MemberRemoval.ManagedObject object) {
-    return ResponseFacts.evictIfNotFound(
-        view,
-        new FactKey(cluster.name(), object.kind().qualified(), object.namespace(), object.name()),
-        deletions.delete(
-            cluster,
-            object.kind(),
-            object.namespace(),
-            object.name(),
-            object.uid(),
-            DeletionReason.MEMBER_REMOVED));
   }
 
   /**

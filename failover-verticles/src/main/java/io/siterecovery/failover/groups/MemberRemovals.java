@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.group.power.PowerNotice;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.groups.MemberRemovalEffects.Writes;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,6 +160,10 @@ public final class MemberRemovals implements Capability {
       return Optional.of(runtime.now().plus(BETWEEN_STEPS));
     }
     Set<Used> inUse = await(effects.inUse(group, decision.steps()));
+    Map<Step, Future<Writes>> prepared = new LinkedHashMap<>();
+    decision.steps().forEach(step -> prepared.put(step, effects.prepare(group, step, inUse)));
+    // A step that could not be prepared fails below, and does not hold up the others.
+    await(Future.join(List.copyOf(prepared.values())).otherwiseEmpty());
     if (!isOwnershipUnchanged(group, observed)) {
       return Optional.empty();
     }
@@ -172,7 +178,8 @@ public final class MemberRemovals implements Capability {
           .addKeyValue("group", group)
           .addKeyValue("step", describe(step))
           .log("releasing VMs from group");
-      running.add(effects.execute(group, step, inUse).onSuccess(_ -> reportStops(observed, step)));
+      running.add(
+          prepared.get(step).compose(Writes::send).onSuccess(_ -> reportStops(observed, step)));
     }
     await(Future.join(running));
     // Not every step is followed by a fact about the group or these VMs.
@@ -196,7 +203,8 @@ public final class MemberRemovals implements Capability {
 
   /**
    * Asks the sites themselves. The grace period also passes while the view lags or this instance is
-   * paused, and a VM may have been added again in that time.
+   * paused, and a VM may have been added again in that time. {@link RemovedCopies} covers the time
+   * after this check.
    */
   private boolean areMembersUnchanged(GroupId group, GroupObservation observed) {
     await(

@@ -99,9 +99,7 @@ class MissedDeletionsTest {
     forgets(
         new FactKey("west", VIRTUAL_MACHINE.qualified(), "shop", "db"),
         vm,
-        () ->
-            departures.execute(
-                GROUP, new MemberRemoval.Step.RemoveToken(WEST, "db", vm, List.of()), Set.of()));
+        () -> execute(new MemberRemoval.Step.RemoveToken(WEST, "db", vm, List.of())));
   }
 
   @Test
@@ -120,8 +118,11 @@ class MissedDeletionsTest {
 
   private Future<?> deleteCopy() {
     var copy = new MemberRemoval.ManagedObject(VIRTUAL_MACHINE, "shop", "db", "u");
-    return departures.execute(
-        GROUP, new MemberRemoval.Step.Delete(WEST, copy, List.of()), Set.of());
+    return execute(new MemberRemoval.Step.Delete(WEST, copy, List.of()));
+  }
+
+  private Future<?> execute(MemberRemoval.Step step) {
+    return departures.prepare(GROUP, step, Set.of()).compose(MemberRemovalEffects.Writes::send);
   }
 
   /** The group gets a new record then. */

@@ -50,6 +50,7 @@ class MemberRemovalsTest {
   private final List<String> deleted = new ArrayList<>();
   private List<String> storedMembers = List.of("other");
   private boolean originalExists;
+  private Runnable duringPatch = () -> {};
   private final DeploymentServices services =
       SampleServices.of(
           view,
@@ -128,6 +129,18 @@ class MemberRemovalsTest {
     assertThat(deleted).isEmpty();
   }
 
+  /**
+   * Resource sync may have seen the copy while it was still sealed, and then does not change it.
+   */
+  @Test
+  void nor_if_it_was_added_again_while_its_copy_was_being_unsealed() {
+    startRemoval();
+    duringPatch = () -> storedMembers = List.of("other", "old");
+    time.pass(Duration.ofMinutes(1));
+    assertThat(patched).containsExactly("old");
+    assertThat(deleted).isEmpty();
+  }
+
   private void startRemoval() {
     originalExists = true;
     machine("east", Map.of(), null);
@@ -172,7 +185,7 @@ class MemberRemovalsTest {
           Future.succeededFuture(Optional.of(object(Map.of())).filter(_ -> originalExists));
       case String m when m.equals("get") && arguments[0].equals(ResourceKind.PROTECTION_GROUP) ->
           Future.succeededFuture(Optional.of(storedGroup()));
-      case "delete" -> {
+      case "deleteUnchanged" -> {
         deleted.add((String) arguments[2]);
         yield Future.succeededFuture();
       }
@@ -183,6 +196,7 @@ class MemberRemovalsTest {
                       new ObjectMapper().convertValue(Ownerships.write(GROUP, HELD), Map.class))));
       case "mergePatch", "patch" -> {
         patched.add((String) arguments[2]);
+        duringPatch.run();
         yield Future.succeededFuture(object(Map.of("runStrategy", "Halted")));
       }
       default -> throw new UnsupportedOperationException(method);

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.siterecovery.events.EventHeaders;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
+import io.siterecovery.failover.adapter.KubernetesEvents.InvolvedObject;
 import io.siterecovery.failover.adapter.OwnershipStore;
+import io.siterecovery.failover.adapter.Seals;
+import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -18,6 +22,7 @@ import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.groups.GroupEffects;
 import io.siterecovery.failover.groups.MemberRemovalEffects;
+import io.siterecovery.failover.groups.MemberRemovalEffects.Writes;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -28,6 +33,7 @@ import io.siterecovery.platform.JsonPatch;
 import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
+import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
@@ -222,8 +228,7 @@ class GroupEffectsIT {
     // One cluster plays both sites, so this VM is its own original.
     MemberRemoval.Step.Delete step =
         new MemberRemoval.Step.Delete(CLUSTER, vm(), List.of(claim(), volume("Delete")));
-    assertThatThrownBy(() -> run(() -> departures.execute(GROUP, step, Set.of())))
-        .hasMessageContaining("not Retain");
+    assertThatThrownBy(() -> run(prepare(step)::send)).hasMessageContaining("not Retain");
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isTrue();
     run(
         () ->
@@ -232,9 +237,47 @@ class GroupEffectsIT {
                 "",
                 "pv",
                 JsonPatch.create().add("/spec/persistentVolumeReclaimPolicy", "Retain")));
-    run(() -> departures.execute(GROUP, step, Set.of()));
+    run(prepare(step)::send);
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isFalse();
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME, "", "pv")).isFalse();
+  }
+
+  @Test
+  void a_late_deletion_spares_the_copies_that_were_sealed_again() {
+    List<MemberRemoval.ManagedObject> disk = List.of(claim(), volume("Retain"));
+    MemberRemoval.ManagedObject vm = vm();
+    Writes late = prepare(new MemberRemoval.Step.Delete(CLUSTER, vm, disk));
+    disk.forEach(this::sync);
+    sync(vm);
+
+    assertThat(reason(late::send)).isEqualTo(Reason.CONFLICT);
+    assertThat(disk).allMatch(copy -> stands(copy.kind(), copy.namespace(), copy.name()));
+    assertThat(stands(vm.kind(), vm.namespace(), vm.name())).isTrue();
+  }
+
+  @Test
+  void and_spares_the_vm_if_its_disks_were_deleted_before_it_rejoined() {
+    MemberRemoval.ManagedObject vm = vm();
+    Writes late = prepare(new MemberRemoval.Step.Delete(CLUSTER, vm, List.of(claim())));
+    sync(vm);
+
+    assertThat(reason(late::send)).isEqualTo(Reason.CONFLICT);
+    assertThat(stands(vm.kind(), vm.namespace(), vm.name())).isTrue();
+  }
+
+  private Writes prepare(MemberRemoval.Step step) {
+    return run(() -> departures.prepare(GROUP, step, Set.of()));
+  }
+
+  /** Writes the seal that a copy lacks, as resource sync does for the copies of a member. */
+  private void sync(MemberRemoval.ManagedObject copy) {
+    InvolvedObject object =
+        new InvolvedObject(copy.kind(), copy.namespace(), copy.name(), copy.uid());
+    GenericKubernetesResource stored =
+        run(() -> cluster.get(copy.kind(), copy.namespace(), copy.name())).orElseThrow();
+    Provenance.of(KubernetesJson.tree(stored), MissingNode.getInstance())
+        .missingSeal(copy.uid(), true)
+        .ifPresent(seal -> run(() -> Seals.write(cluster, object, seal)));
   }
 
   private MemberRemoval.ManagedObject vm() {
@@ -304,9 +347,11 @@ class GroupEffectsIT {
         new ObjectMetaBuilder()
             .withName(name)
             .withNamespace(namespace.isEmpty() ? null : namespace)
+            .addToAnnotations(ApiGroups.COPY_OF, "original")
             .build());
     object.setAdditionalProperty("spec", spec);
     String uid = run(() -> cluster.create(kind, object)).getMetadata().getUid();
+    run(() -> Seals.write(cluster, new InvolvedObject(kind, namespace, name, uid), uid));
     return new MemberRemoval.ManagedObject(kind, namespace, name, uid);
   }
 
