@@ -47,7 +47,8 @@ final class GroupCopies {
     // Runs even if the group has no valid member: an edit of the copy may fix exactly that, and
     // must reach the original.
     reconcileSpec(definition);
-    if (observed.ownership().filter(GroupCopies::claimed).isEmpty() && !report.hasValidMembers()) {
+    if (observed.ownership().filter(GroupCopies::claimed).isEmpty()
+        && !report.mayHaveActiveSite()) {
       return;
     }
     for (Site site : observed.sites()) {

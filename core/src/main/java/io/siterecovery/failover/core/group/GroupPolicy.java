@@ -140,7 +140,7 @@ public final class GroupPolicy {
   private void selectActiveSite(ObservedOwnership current, GroupReport report) {
     Optional<ClusterId> next = ActiveSiteSelection.select(observed);
     if (next.isEmpty()
-        || !report.hasValidMembers()
+        || !report.mayHaveActiveSite()
         || next.flatMap(observed::site).filter(this::awaitsCopy).isPresent()) {
       return;
     }

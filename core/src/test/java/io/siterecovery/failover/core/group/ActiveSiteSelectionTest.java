@@ -212,6 +212,15 @@ class ActiveSiteSelectionTest extends GroupScene {
   }
 
   @Test
+  void a_deleted_ownership_is_recreated_although_no_member_is_valid_any_more() {
+    settled();
+    ownership = Optional.of(Ownership.unclaimed());
+    source.claimGoes = true;
+    assertThat(statuses()).anyMatch(write -> write.status().vmCount() == 0);
+    assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(SOURCE));
+  }
+
+  @Test
   void the_last_active_site_is_selected_again_although_both_sites_run_vms() {
     ownership = Optional.of(Ownership.unclaimed());
     source.up().marked(CLOSED);

@@ -115,9 +115,12 @@ public final class GroupReport {
     return validations.failure();
   }
 
-  /** Whether at least one member can be protected at the site where the group's VMs run. */
-  public boolean hasValidMembers() {
-    return validations.hasValidMembers();
+  /**
+   * A new group needs a valid member. A group that has lost its GroupOwnership does not, because
+   * its standby site can still recover VMs that have become invalid at the active site.
+   */
+  public boolean mayHaveActiveSite() {
+    return validations.mayHaveActiveSite();
   }
 
   /** The group's replication health, evaluated for a failover from the active site. */
@@ -236,7 +239,7 @@ public final class GroupReport {
               observed,
               syncState().found(),
               readinessWarnings(),
-              () -> failure().filter(_ -> !hasValidMembers()));
+              () -> failure().filter(_ -> !validations.hasValidMembers()));
       readiness = known;
     }
     return known;

@@ -48,6 +48,13 @@ final class GroupValidation {
         .map(v -> String.join("; ", v.faults()));
   }
 
+  boolean mayHaveActiveSite() {
+    return hasValidMembers()
+        || (ActiveSiteSelection.wasOwned(observed)
+            && observed.restrictions().refusesProtection().isEmpty());
+  }
+
+  /** Whether at least one member can be protected at the site where the group's VMs run. */
   boolean hasValidMembers() {
     return observed.restrictions().refusesProtection().isEmpty()
         && activeSite()
@@ -101,7 +108,7 @@ final class GroupValidation {
 
   /** The sync begins only once the group has an active site, which is a few writes away. */
   private boolean isAboutToBeClaimed() {
-    return ActiveSiteSelection.select(observed).isPresent() && hasValidMembers();
+    return ActiveSiteSelection.select(observed).isPresent() && mayHaveActiveSite();
   }
 
   /**
