@@ -216,7 +216,7 @@ class ActiveSiteSelectionTest extends GroupScene {
     settled();
     ownership = Optional.of(Ownership.unclaimed());
     source.claimGoes = true;
-    assertThat(statuses()).anyMatch(write -> write.status().vmCount() == 0);
+    assertThat(statuses()).extracting(write -> write.status().vmCount()).contains(0);
     assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(SOURCE));
   }
 
