@@ -106,9 +106,9 @@ public final class FailoverPolicy {
     }
     if (lockedByUs && !ownership.actsFor(observed.instanceId())) {
       Active renewed = withRenewedDeadline(state);
-      return renewed.equals(state)
-          ? stay(state, new WriteOwnership(current, ownership.takenBy(observed.instanceId())))
-          : moveTo(renewed);
+      return renewed.deadline().isAfter(state.deadline())
+          ? moveTo(renewed)
+          : stay(state, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
     }
     if (lockedByUs
         && observed.hold() == Observation.Hold.PREEMPTED
@@ -212,11 +212,11 @@ public final class FailoverPolicy {
   }
 
   /**
-   * Extends a deadline that passed while no instance was running, so that the next instance
-   * observes the clusters before the step fails.
+   * Extends a deadline that passed, or nearly passed, while no instance was running. The next
+   * instance needs time to write its own fencing tokens and to observe the clusters.
    */
   private Active withRenewedDeadline(Active state) {
-    if (!observed.isPast(state.deadline())) {
+    if (!observed.isPast(state.deadline().minus(accepted.limits().afterTakeover()))) {
       return state;
     }
     Instant data =

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.failover;
 import io.siterecovery.model.ApiGroups;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -38,6 +39,14 @@ public record FailoverTimeouts(
 
   /** The annotation with the seconds by which a run extends the hold of one of its Failovers. */
   public static final String HOLD_EXTENSION = ApiGroups.PREFIX + "hold-extension";
+
+  /**
+   * The time that a step must have left when another instance takes it over. It is less than any
+   * renewed deadline allows, so that a deadline is not renewed again at once.
+   */
+  Duration afterTakeover() {
+    return Collections.min(List.of(data, start, taints)).dividedBy(2);
+  }
 
   static Instant earlier(Instant a, Instant b) {
     return a.isBefore(b) ? a : b;

@@ -313,4 +313,13 @@ class FailoverPolicyTest extends FailoverScene {
     Decision taken = decide((Active) renewed.next());
     assertThat(((WriteOwnership) taken.effects().getFirst()).next().actsFor("them")).isTrue();
   }
+
+  @Test
+  void it_also_renews_a_deadline_that_leaves_no_time_to_write_its_fencing_tokens() {
+    world.instance = "them";
+    assertThat(decide(new Granting(accepted(), CLOSED_AT, Rule.P, NOW.plusSeconds(3))).next())
+        .isEqualTo(new Granting(accepted(), CLOSED_AT, Rule.P, NOW.plusSeconds(30)));
+    Granting inTime = new Granting(accepted(), CLOSED_AT, Rule.P, NOW.plusSeconds(16));
+    assertThat(decide(inTime).next()).isEqualTo(inTime);
+  }
 }
