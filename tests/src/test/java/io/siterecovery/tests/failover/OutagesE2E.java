@@ -12,6 +12,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.time.Duration;
@@ -69,9 +70,18 @@ class OutagesE2E {
     awaitProtected(in, VM);
   }
 
+  /** The copy gets its fencing token, and appears in its group's status, after it is created. */
   private static void awaitProtected(FailoverWorld in, String vm) {
     healthy(in.primary, NAMESPACE, vm);
-    await().atMost(TIMEOUT).until(() -> hasCopy(in, vm));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> {
+              assertThat(in.dr.field("vm", vm, NAMESPACE, "{.metadata.annotations}"))
+                  .contains('"' + ApiGroups.CLAIM + '"');
+              assertThat(in.dr.field("pg", vm, NAMESPACE, "{.status.virtualMachines[*].name}"))
+                  .isEqualTo(vm);
+            });
   }
 
   private static boolean hasCopy(FailoverWorld in, String vm) {
