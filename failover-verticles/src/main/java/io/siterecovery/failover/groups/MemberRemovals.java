@@ -172,14 +172,15 @@ public final class MemberRemovals implements Capability {
       return Optional.of(runtime.now().plus(BETWEEN_STEPS));
     }
     List<Future<?>> running = new ArrayList<>();
-    for (Step step : decision.steps()) {
+    for (Map.Entry<Step, Future<Writes>> entry : prepared.entrySet()) {
+      Step step = entry.getKey();
       LOG.atInfo()
           .addKeyValue("tenant", runtime.tenant())
           .addKeyValue("group", group)
           .addKeyValue("step", describe(step))
           .log("releasing VMs from group");
       running.add(
-          prepared.get(step).compose(Writes::send).onSuccess(_ -> reportStops(observed, step)));
+          entry.getValue().compose(Writes::send).onSuccess(_ -> reportStops(observed, step)));
     }
     await(Future.join(running));
     // Not every step is followed by a fact about the group or these VMs.
