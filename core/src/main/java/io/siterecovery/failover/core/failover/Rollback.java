@@ -107,8 +107,11 @@ final class Rollback {
 
   private Decision rolledBack(RollingBack s, Optional<PendingVms> notRunning) {
     Cause cause =
-        new FailureCause.RolledBack(
-            s.why().cause(), accepted.group(), accepted.source(), notRunning);
+        observed.source().reachable() && observed.source().vms().isEmpty()
+            ? new FailureCause.RolledBackWithoutVms(
+                s.why().cause(), accepted.group(), accepted.source())
+            : new FailureCause.RolledBack(
+                s.why().cause(), accepted.group(), accepted.source(), notRunning);
     return Decision.of(new Failed(new Refusal(cause), true));
   }
 }

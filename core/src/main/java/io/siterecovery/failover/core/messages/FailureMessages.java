@@ -13,6 +13,9 @@ import java.util.TreeSet;
 /** Messages for failovers that failed: what happened, where the group is now, and what to do. */
 public final class FailureMessages {
 
+  private static final String FIND_VMS =
+      "check whether they were deleted or have left the group: pgctl status";
+
   static Message of(FailureCause cause) {
     return switch (cause) {
       case FailureCause.Cancelled _ -> Message.of(Reason.CANCELLED, "cancelled");
@@ -100,7 +103,7 @@ public final class FailureMessages {
                   Reason.TARGET_DID_NOT_START,
                   "%s is the active site, but the group has no VMs there",
                   c.target())
-              .next("check whether they were deleted or have left the group: pgctl status");
+              .next(FIND_VMS);
       case FailureCause.TargetDidNotStart c ->
           Message.of(
                   Reason.TARGET_DID_NOT_START,
@@ -125,6 +128,11 @@ public final class FailureMessages {
             "rolled back to %s, %s".formatted(c.source(), afterRollback(c.notRunning())),
             nextAfterRollback(original.reason(), c.group(), c.source()));
       }
+      case FailureCause.RolledBackWithoutVms c ->
+          withOutcome(
+              Message.of(c.cause()),
+              "rolled back to %s, but the group has no VMs there".formatted(c.source()),
+              FIND_VMS);
       case FailureCause.NotRolledBack c ->
           withOutcome(
               Message.of(c.cause()),

@@ -63,6 +63,10 @@ public sealed interface FailureCause extends Cause {
   record RolledBack(Cause cause, GroupId group, ClusterId source, Optional<PendingVms> notRunning)
       implements FailureCause {}
 
+  /** The source owns the group again, but has none of its VMs. */
+  record RolledBackWithoutVms(Cause cause, GroupId group, ClusterId source)
+      implements FailureCause {}
+
   /** The source is unreachable, so no site owns the group. */
   record NotRolledBack(
       Cause cause, GroupId group, ClusterId source, ClusterId target, String deployment)

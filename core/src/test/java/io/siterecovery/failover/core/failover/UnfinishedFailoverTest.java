@@ -110,6 +110,17 @@ class UnfinishedFailoverTest extends FailoverScene {
   }
 
   @Test
+  void a_rollback_does_not_say_that_vms_are_running_if_they_were_deleted() {
+    world.ownership = CLOSED.grant(SOURCE);
+    world.source = new Side(true, List.of());
+    assertRolledBack(
+        decide(UNDO),
+        """
+        x; rolled back to cluster1, but the group has no VMs there
+        Next: check whether they were deleted or have left the group: pgctl status""");
+  }
+
+  @Test
   void a_group_stopped_on_purpose_stays_stopped_after_a_rollback() {
     world.ownership = AT_SOURCE;
     world.source =
