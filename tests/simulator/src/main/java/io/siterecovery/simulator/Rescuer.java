@@ -35,7 +35,9 @@ final class Rescuer extends ScheduledActions {
   private static final long TO_READ = 8 * EventQueue.SECOND;
 
   private static final Pattern COMMAND =
-      Pattern.compile("on (\\S+): drbdadm (primary --force|secondary --force|secondary) ([\\w-]+)");
+      Pattern.compile(
+          "on (\\S+)(?:, which has older data)?: "
+              + "drbdadm (primary --force|secondary --force|secondary|down) ([\\w-]+)");
 
   private static final Pattern RECONNECT =
       Pattern.compile("on (\\S+): drbdadm disconnect ([\\w-]+):([\\w-]+)");
@@ -84,6 +86,7 @@ final class Rescuer extends ScheduledActions {
 
   void end() {
     over = true;
+    world.hosts().bringUpReplicas();
   }
 
   private void rescue(Group group) {
@@ -188,6 +191,8 @@ final class Rescuer extends ScheduledActions {
       drbd.forceSecondary(replica);
     } else if (verb.equals("secondary")) {
       drbd.secondary(replica);
+    } else if (verb.equals("down")) {
+      world.hosts().takeDown(replica);
     } else if (drbd.forcePrimary(replica)) {
       events.after(random.between(100, 1_500) * EventQueue.MILLI, () -> drbd.secondary(replica));
     }

@@ -7,6 +7,7 @@ import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public final class Hosts {
   private final Set<String> withoutModule = new TreeSet<>();
   private final Set<String> lost = new TreeSet<>();
   private final Set<String> off = new TreeSet<>();
+  private final List<Replica> takenDown = new ArrayList<>();
   private final Map<String, Set<String>> formerPrimaries = new TreeMap<>();
   private final Map<String, Integer> boots = new TreeMap<>();
   Optional<Duration> longestWait = Optional.empty();
@@ -132,6 +134,23 @@ public final class Hosts {
     replicas.forEach(r -> r.resource.power(r, loaded));
     agent(node).module(loaded);
     world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, !loaded);
+  }
+
+  /** {@code drbdadm down}, which DRBD refuses while the device is open. */
+  public void takeDown(Replica replica) {
+    if (replica.up && !replica.open) {
+      takenDown.add(replica);
+      replica.resource.power(replica, false);
+    }
+  }
+
+  /** Undoes {@link #takeDown} on the nodes that can run DRBD. The others do so when they return. */
+  public void bringUpReplicas() {
+    takenDown.stream()
+        .filter(replica -> !replica.up && isOn(replica.node))
+        .filter(replica -> !withoutModule.contains(replica.node))
+        .forEach(replica -> replica.resource.power(replica, true));
+    takenDown.clear();
   }
 
   /** Whether the node has just started and does not accept VMs yet. */
