@@ -4,13 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.client.Config;
 import io.siterecovery.common.RestorePoint;
-import io.siterecovery.model.ResourceKind;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,11 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The LINSTOR controller of a deployment, called with the user's own permissions. */
 public final class LinstorClient {
-
-  public static final String SECRET = "linstor-credentials";
-
-  /** LINSTOR responds to a change only after all satellites have applied it. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   public record Replica(
       String resource,
@@ -58,55 +48,9 @@ public final class LinstorClient {
   private final ApiServer api;
   private final String base;
 
-  private LinstorClient(Config access, String base) {
-    this.api = new ApiServer("LINSTOR", access, TIMEOUT);
-    this.base = base;
-  }
-
-  /** Calls the controller's Service through the proxy of an API server. */
-  public static LinstorClient through(ApiServer cluster, String namespace, String service) {
-    return new LinstorClient(
-        cluster.access(), ApiServer.path(ResourceKind.SERVICE, namespace, service) + "/proxy/v1");
-  }
-
-  /**
-   * As in the control plane, credentials go only to the https URL that their Secret names, because
-   * users who cannot read the Secret may edit the ProtectionZone.
-   */
-  public static LinstorClient at(String url, Optional<JsonNode> secret) {
-    Config access = Config.empty();
-    access.setMasterUrl(
-        Addresses.server(url)
-            .orElseThrow(
-                () ->
-                    Failure.configuration(
-                        "spec.linstor.url in the ProtectionZone " + Addresses.RULE))
-            .toString());
-    if (secret.isPresent()) {
-      access.setCaCertData(value(secret.get(), "ca.crt"));
-      access.setClientCertData(value(secret.get(), "tls.crt"));
-      access.setClientKeyData(value(secret.get(), "tls.key"));
-      access.setOauthToken(value(secret.get(), "token"));
-      boolean isForUrl =
-          String.valueOf(value(secret.get(), "url"))
-              .replaceFirst("/$", "")
-              .equals(url.replaceFirst("/$", ""));
-      if (!isForUrl || (access.getOauthToken() != null && !url.startsWith("https://"))) {
-        throw Failure.configuration(
-            "the credentials in the Secret %s are not sent to %s. Set its url key and spec.linstor.url to the same https URL"
-                .formatted(SECRET, url));
-      }
-    }
-    return new LinstorClient(access, "/v1");
-  }
-
-  private static @Nullable String value(JsonNode secret, String key) {
-    String text =
-        new String(
-                Base64.getMimeDecoder().decode(secret.path("data").path(key).asText()),
-                StandardCharsets.UTF_8)
-            .strip();
-    return text.isEmpty() ? null : text;
+  public LinstorClient(LinstorConnection connection) {
+    this.api = connection.api();
+    this.base = connection.base();
   }
 
   public List<Replica> replicas() {

@@ -1,6 +1,5 @@
 package io.siterecovery.pgctl.replica;
 
-import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
@@ -63,17 +62,7 @@ public final class ReplicaRepair {
   }
 
   public LinstorClient linstor() {
-    Optional<LinstorService> service = Optional.ofNullable(zone.spec().linstor());
-    Optional<String> url = service.map(LinstorService::url);
-    return url.isPresent()
-        ? LinstorClient.at(
-            url.get(),
-            api(clusters, "quorum")
-                .find(ApiServer.path(ResourceKind.SECRET, zone.namespace(), LinstorClient.SECRET)))
-        : LinstorClient.through(
-            site(service.map(LinstorService::cluster).orElse("quorum")),
-            service.map(LinstorService::namespace).orElse("piraeus-datastore"),
-            service.map(LinstorService::service).orElse("linstor-controller:3370"));
+    return new LinstorClient(LinstorRoute.of(clusters, zone));
   }
 
   public void print(ReplicaChanges changes) {
