@@ -43,7 +43,7 @@ class LatestHeartbeatsTest {
   }
 
   private static RoutedBeat heartbeat(long offset) {
-    return new RoutedBeat(offset, Instant.EPOCH, "run", offset, true, null, null);
+    return new RoutedBeat(offset, Instant.EPOCH, "run", offset, true, null, null, null, null);
   }
 
   private void run() {

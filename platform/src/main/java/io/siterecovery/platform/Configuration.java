@@ -52,24 +52,6 @@ public record Configuration(
       String saslMechanism,
       @Nullable Path loginDir) {
 
-    public Kafka(
-        String bootstrapServers,
-        String securityProtocol,
-        String user,
-        SecretText password,
-        @Nullable Path caFile,
-        Duration deliveryTimeout) {
-      this(
-          bootstrapServers,
-          securityProtocol,
-          user,
-          password,
-          caFile,
-          deliveryTimeout,
-          KafkaLogin.USUAL_MECHANISM,
-          null);
-    }
-
     /**
      * The current credentials, keyed as in {@link KafkaLogin}. The files are read on each call,
      * because they can be replaced at any time.

@@ -14,15 +14,4 @@ public interface EventReader {
    *     its poison topic. Null for a physical cluster's topics, where such records are only counted
    */
   Subscription subscribe(String topic, @Nullable String tenant, Handler<ReceivedEvent> handler);
-
-  /**
-   * The same as {@link #subscribe}.
-   *
-   * @deprecated every record goes through Kafka
-   */
-  @Deprecated
-  default Subscription subscribeAhead(
-      String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
-    return subscribe(topic, tenant, handler);
-  }
 }

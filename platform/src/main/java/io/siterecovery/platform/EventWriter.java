@@ -2,7 +2,6 @@ package io.siterecovery.platform;
 
 import io.siterecovery.events.EventHeaders;
 import io.vertx.core.Future;
-import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +25,6 @@ public interface EventWriter {
   default Future<Long> publish(
       String topic, String key, Record data, byte[] value, EventHeaders headers) {
     return publish(topic, key, data, headers);
-  }
-
-  /**
-   * Does nothing and returns false.
-   *
-   * @deprecated every record goes through Kafka; use {@link #publish}
-   */
-  @Deprecated
-  default boolean tell(String topic, String key, Record data, Instant at) {
-    return false;
   }
 
   /** Bytes written to a deployment's topics since the start; 0 if they are not counted. */

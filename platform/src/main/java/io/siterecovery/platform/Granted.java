@@ -40,30 +40,6 @@ public record Granted(
     Network network,
     Optional<String> protocol,
     OptionalInt snapshotsPerVm) {
-  /** Without an expected DRBD protocol. */
-  public Granted(
-      List<AddressRules.Cidr> allowed,
-      OptionalInt groups,
-      OptionalInt virtualMachines,
-      OptionalInt failoversAtOnce,
-      OptionalInt eventBytesPerSecond,
-      boolean platformSite,
-      ReplacedSites replaced,
-      Hooks hooks,
-      Network network) {
-    this(
-        allowed,
-        groups,
-        virtualMachines,
-        failoversAtOnce,
-        eventBytesPerSecond,
-        platformSite,
-        replaced,
-        hooks,
-        network,
-        Optional.empty(),
-        OptionalInt.empty());
-  }
 
   /**
    * @param resolver the DNS server that is asked whether a name has switched
@@ -78,14 +54,6 @@ public record Granted(
     public static final Network NONE = read(Map.of());
 
     private static final int DNS_PORT = 53;
-
-    public Network(
-        DnsSuffixes dnsSuffixes,
-        Optional<InetSocketAddress> resolver,
-        boolean createsNamespaces,
-        List<String> namespaceLabels) {
-      this(dnsSuffixes, resolver, createsNamespaces, namespaceLabels, DnsRegistry.DEFAULT);
-    }
 
     /** A mistake here grants nothing, and must not keep the deployment from failing over. */
     static Network read(Map<String, String> values) {
@@ -116,52 +84,12 @@ public record Granted(
     }
   }
 
-  public Granted(
-      List<AddressRules.Cidr> allowed,
-      OptionalInt groups,
-      OptionalInt virtualMachines,
-      OptionalInt failoversAtOnce,
-      OptionalInt eventBytesPerSecond,
-      boolean platformSite,
-      ReplacedSites replaced,
-      Hooks hooks) {
-    this(
-        allowed,
-        groups,
-        virtualMachines,
-        failoversAtOnce,
-        eventBytesPerSecond,
-        platformSite,
-        replaced,
-        hooks,
-        Network.NONE);
-  }
-
   /**
    * @param allowed address ranges that http hooks may call; empty: none
    * @param image replaces the image of http and probe hooks
    */
   public record Hooks(List<AddressRules.Cidr> allowed, Optional<String> image) {
     public static final Hooks NONE = new Hooks(List.of(), Optional.empty());
-  }
-
-  public Granted(
-      List<AddressRules.Cidr> allowed,
-      OptionalInt groups,
-      OptionalInt virtualMachines,
-      OptionalInt failoversAtOnce,
-      OptionalInt eventBytesPerSecond,
-      boolean platformSite,
-      ReplacedSites replaced) {
-    this(
-        allowed,
-        groups,
-        virtualMachines,
-        failoversAtOnce,
-        eventBytesPerSecond,
-        platformSite,
-        replaced,
-        Hooks.NONE);
   }
 
   public static final Set<String> ANNOTATIONS =
@@ -194,24 +122,18 @@ public record Granted(
       OptionalInt virtualMachines,
       OptionalInt failoversAtOnce,
       OptionalInt eventBytesPerSecond) {
-    this(allowed, groups, virtualMachines, failoversAtOnce, eventBytesPerSecond, false);
-  }
-
-  public Granted(
-      List<AddressRules.Cidr> allowed,
-      OptionalInt groups,
-      OptionalInt virtualMachines,
-      OptionalInt failoversAtOnce,
-      OptionalInt eventBytesPerSecond,
-      boolean platformSite) {
     this(
         allowed,
         groups,
         virtualMachines,
         failoversAtOnce,
         eventBytesPerSecond,
-        platformSite,
-        ReplacedSites.NONE);
+        false,
+        ReplacedSites.NONE,
+        Hooks.NONE,
+        Network.NONE,
+        Optional.empty(),
+        OptionalInt.empty());
   }
 
   /**

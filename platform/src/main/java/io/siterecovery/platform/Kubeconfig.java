@@ -43,12 +43,7 @@ public record Kubeconfig(
      * @param token sent as well, as kubectl does; API servers use it if they reject the certificate
      */
     record ClientCertificate(String certificate, SecretText key, @Nullable SecretText token)
-        implements Credential {
-
-      public ClientCertificate(String certificate, SecretText key) {
-        this(certificate, key, null);
-      }
-    }
+        implements Credential {}
 
     /** The embedded token that is sent with each request, if there is one. */
     default @Nullable SecretText bearer() {

@@ -130,11 +130,6 @@ public abstract class KubernetesCluster implements KubernetesApi, AutoCloseable 
    */
   public abstract Future<Void> probe(Duration within);
 
-  /** The same as {@link #probe}. It remains for service modules of earlier releases. */
-  public Future<Void> probeWithOthers(Duration within) {
-    return probe(within);
-  }
-
   /**
    * Watches a kind. The handler receives all existing objects, then every change. The watch
    * survives broken streams, expired resource versions and API server restarts.

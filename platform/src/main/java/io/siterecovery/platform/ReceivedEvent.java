@@ -23,13 +23,6 @@ public record ReceivedEvent(
     Map<String, String> headers,
     long checksum) {
 
-  /**
-   * No delivered record has this offset.
-   *
-   * @deprecated every record goes through Kafka
-   */
-  @Deprecated public static final long AHEAD = -1;
-
   public ReceivedEvent {
     headers = Map.copyOf(headers);
   }

@@ -25,24 +25,6 @@ public interface ServiceModule {
   }
 
   /**
-   * Not called.
-   *
-   * @deprecated starts no longer wait for free memory
-   */
-  @Deprecated
-  default boolean hasRoom() {
-    return true;
-  }
-
-  /**
-   * Not called.
-   *
-   * @deprecated modules need not defer work while tenants start
-   */
-  @Deprecated
-  default void startsWait(boolean now) {}
-
-  /**
    * Starts the module's part for one tenant. Called on the tenant's own virtual-thread context, so
    * it may wait.
    *

@@ -13,14 +13,6 @@ public interface Subscription {
   /** Offset of the next record to be handled. */
   long position();
 
-  /**
-   * Does nothing.
-   *
-   * @deprecated every record is delivered; check its {@code ce_id} in the handler
-   */
-  @Deprecated
-  default void passOver(String idPrefix) {}
-
   /** No record is handled after this has returned on the subscriber's context. */
   void close();
 }

@@ -1,7 +1,6 @@
 package io.siterecovery.platform;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.siterecovery.events.cluster.FactKey;
 import io.vertx.core.Vertx;
 import java.time.Clock;
 
@@ -26,51 +25,4 @@ public record TenantContext(
     MeterRegistry metrics,
     Configuration configuration,
     Clock clock,
-    ServiceClient.Factory services) {
-
-  public TenantContext(
-      Vertx vertx,
-      Tenant tenant,
-      String instanceId,
-      KubernetesCluster quorum,
-      KubernetesCluster primary,
-      KubernetesCluster dr,
-      EventReader reader,
-      EventWriter writer,
-      MeterRegistry metrics,
-      Configuration configuration,
-      Clock clock) {
-    this(
-        vertx,
-        tenant,
-        instanceId,
-        quorum,
-        primary,
-        dr,
-        reader,
-        writer,
-        metrics,
-        configuration,
-        clock,
-        ServiceClient.Factory.NONE);
-  }
-
-  /**
-   * The client of a cluster.
-   *
-   * @param name canonical name of a workload cluster, or {@link FactKey#QUORUM}
-   * @throws IllegalArgumentException if the tenant has no such cluster
-   */
-  public KubernetesCluster cluster(String name) {
-    if (name.equals(tenant.primary())) {
-      return primary;
-    }
-    if (name.equals(tenant.dr())) {
-      return dr;
-    }
-    if (name.equals(FactKey.QUORUM)) {
-      return quorum;
-    }
-    throw new IllegalArgumentException("tenant " + tenant.name() + " has no cluster " + name);
-  }
-}
+    ServiceClient.Factory services) {}

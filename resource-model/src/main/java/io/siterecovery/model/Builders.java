@@ -7,8 +7,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * FailoverSpecBuilder}. A record with a builder can gain an optional component without a change to
  * its callers.
  *
- * <p>The builders are public API, so the options turn off what is not needed. {@code build()} fails
- * if a component is null that is not {@code @Nullable}.
+ * <p>The options turn off what is not needed. {@code build()} fails if a component is null that is
+ * not {@code @Nullable}.
  */
 @RecordBuilder.Include({
   DrbdVolumeSpec.class,

@@ -63,55 +63,6 @@ public record DrbdVolumeSpec(
   /** The key of the shared secret in the Secret that {@link Peer#secretName} names. */
   public static final String SECRET_KEY = "sharedSecret";
 
-  /** A spec without the field that format 10 added. */
-  public DrbdVolumeSpec(
-      @Nullable String sourcePVC,
-      long sizeBytes,
-      @Nullable String volumeMode,
-      @Nullable String storageClassName,
-      @Nullable String protocol,
-      String role,
-      @Nullable Peer peer,
-      @Nullable Boolean cutover,
-      @Nullable String backingPVC,
-      @Nullable Integer nodeId) {
-    this(
-        sourcePVC,
-        sizeBytes,
-        volumeMode,
-        storageClassName,
-        protocol,
-        role,
-        peer,
-        cutover,
-        backingPVC,
-        nodeId,
-        null);
-  }
-
-  /** A spec without the fields that format 9 added. */
-  public DrbdVolumeSpec(
-      @Nullable String sourcePVC,
-      long sizeBytes,
-      @Nullable String volumeMode,
-      @Nullable String storageClassName,
-      @Nullable String protocol,
-      String role,
-      @Nullable Peer peer,
-      @Nullable Boolean cutover) {
-    this(
-        sourcePVC,
-        sizeBytes,
-        volumeMode,
-        storageClassName,
-        protocol,
-        role,
-        peer,
-        cutover,
-        null,
-        null);
-  }
-
   /** Where the other replica is. */
   public record Peer(
       @Schema(value = "Name of the peer cluster.", maxLength = Names.SUBDOMAIN_LENGTH)

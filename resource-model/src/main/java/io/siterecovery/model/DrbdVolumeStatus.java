@@ -42,32 +42,4 @@ public record DrbdVolumeStatus(
 
   /** The status before the first report of the operator. */
   public static final DrbdVolumeStatus NONE = DrbdVolumeStatusBuilder.builder().build();
-
-  /** A status without the field that format 9 added. */
-  public DrbdVolumeStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String phase,
-      @Nullable String message,
-      @Nullable String drbdResource,
-      @Nullable String frontendPVC,
-      @Nullable String backingPVC,
-      @Nullable String nodeName,
-      @Nullable String role,
-      @Nullable String diskState,
-      @Nullable String connection,
-      @Nullable Long outOfSyncBytes) {
-    this(
-        observedGeneration,
-        phase,
-        message,
-        drbdResource,
-        frontendPVC,
-        backingPVC,
-        nodeName,
-        role,
-        diskState,
-        connection,
-        outOfSyncBytes,
-        null);
-  }
 }

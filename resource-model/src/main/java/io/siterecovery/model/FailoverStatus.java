@@ -105,124 +105,6 @@ public record FailoverStatus(
             min = 0)
         @Nullable Long discardedBytes) {
 
-  public FailoverStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String phase,
-      @Nullable String status,
-      @Nullable String state,
-      @Nullable String step,
-      @Nullable String message,
-      @Nullable Instant startedAt,
-      @Nullable Instant finishedAt,
-      @Nullable Map<String, Double> durations,
-      @Nullable String sourceCluster,
-      @Nullable String targetCluster,
-      @Nullable List<MemberProgress> virtualMachines,
-      @Nullable DataLoss dataLoss,
-      @Nullable Operation operation,
-      @Nullable List<Condition> conditions,
-      @Nullable String result,
-      @Nullable String orderedBy) {
-    this(
-        observedGeneration,
-        phase,
-        status,
-        state,
-        step,
-        message,
-        startedAt,
-        finishedAt,
-        durations,
-        sourceCluster,
-        targetCluster,
-        virtualMachines,
-        dataLoss,
-        operation,
-        conditions,
-        result,
-        orderedBy,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null);
-  }
-
-  public FailoverStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String phase,
-      @Nullable String status,
-      @Nullable String state,
-      @Nullable String step,
-      @Nullable String message,
-      @Nullable Instant startedAt,
-      @Nullable Instant finishedAt,
-      @Nullable Map<String, Double> durations,
-      @Nullable String sourceCluster,
-      @Nullable String targetCluster,
-      @Nullable List<MemberProgress> virtualMachines,
-      @Nullable DataLoss dataLoss,
-      @Nullable Operation operation,
-      @Nullable List<Condition> conditions,
-      @Nullable String result) {
-    this(
-        observedGeneration,
-        phase,
-        status,
-        state,
-        step,
-        message,
-        startedAt,
-        finishedAt,
-        durations,
-        sourceCluster,
-        targetCluster,
-        virtualMachines,
-        dataLoss,
-        operation,
-        conditions,
-        result,
-        null);
-  }
-
-  public FailoverStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String phase,
-      @Nullable String status,
-      @Nullable String state,
-      @Nullable String step,
-      @Nullable String message,
-      @Nullable Instant startedAt,
-      @Nullable Instant finishedAt,
-      @Nullable Map<String, Double> durations,
-      @Nullable String sourceCluster,
-      @Nullable String targetCluster,
-      @Nullable List<MemberProgress> virtualMachines,
-      @Nullable DataLoss dataLoss,
-      @Nullable Operation operation,
-      @Nullable List<Condition> conditions) {
-    this(
-        observedGeneration,
-        phase,
-        status,
-        state,
-        step,
-        message,
-        startedAt,
-        finishedAt,
-        durations,
-        sourceCluster,
-        targetCluster,
-        virtualMachines,
-        dataLoss,
-        operation,
-        conditions,
-        null,
-        null);
-  }
-
   public record TaintConflict(
       @Schema(value = "Cluster with the tainted nodes.", maxLength = Names.SUBDOMAIN_LENGTH)
           String cluster,
@@ -242,21 +124,7 @@ public record FailoverStatus(
       @Schema(value = "Why the VM was not recovered, and how to fix it.", maxLength = 2048)
           @Nullable String reason,
       @Schema("Predicted outcome for the VM. Set only for a dry run.")
-          @Nullable Forecast forecast) {
-
-    public MemberProgress(
-        String name,
-        String cluster,
-        String state,
-        @Nullable Double seconds,
-        @Nullable String reason) {
-      this(name, cluster, state, seconds, reason, null);
-    }
-
-    public MemberProgress(String name, String cluster, String state, @Nullable Double seconds) {
-      this(name, cluster, state, seconds, null);
-    }
-  }
+          @Nullable Forecast forecast) {}
 
   /** The result of a dry run for one VM. */
   public record Forecast(
@@ -285,11 +153,6 @@ public record FailoverStatus(
               maxItems = 64,
               maxLength = Names.SUBDOMAIN_LENGTH)
           @Nullable List<String> disksLeftBehind) {
-
-    public Forecast(
-        String outcome, String from, @Nullable Boolean staysOff, @Nullable String warning) {
-      this(outcome, from, staysOff, warning, null);
-    }
 
     public static final String READY = "Ready";
     public static final String NEEDS_CONFIRMATION = "NeedsConfirmation";
@@ -372,36 +235,6 @@ public record FailoverStatus(
     public static final String MEASURED = "Measured";
     public static final String IN_FLIGHT_ONLY = "InFlightOnly";
     public static final String MISSED = "Missed";
-
-    public DataLoss(
-        String verdict,
-        @Nullable Long bytes,
-        @Nullable Instant since,
-        @Nullable List<String> volumes) {
-      this(verdict, bytes, since, volumes, null, null, null, null);
-    }
-
-    public DataLoss(
-        String verdict,
-        @Nullable Long bytes,
-        @Nullable Instant since,
-        @Nullable List<String> volumes,
-        @Nullable Long countedBytes,
-        @Nullable LastContact lastContact,
-        @Nullable String measurement,
-        @Nullable Instant measuredAt) {
-      this(
-          verdict,
-          bytes,
-          since,
-          volumes,
-          countedBytes,
-          lastContact,
-          measurement,
-          measuredAt,
-          null,
-          null);
-    }
   }
 
   /** A VM whose disks at the target may be in a state that has never existed at the source. */
@@ -480,39 +313,7 @@ public record FailoverStatus(
               value =
                   "VMs that an earlier failover did not recover and that this one " + "includes.",
               maxItems = Names.MEMBERS)
-          @Nullable List<String> recalled) {
-
-    public Operation(
-        @Nullable String group,
-        @Nullable Instant stepSince,
-        @Nullable Instant deadline,
-        @Nullable Long closedEpoch,
-        @Nullable Map<String, Long> proofFrom,
-        @Nullable List<String> commands,
-        @Nullable String rule,
-        @Nullable Taints taints,
-        @Nullable List<String> waiting,
-        @Nullable String refusalReason,
-        @Nullable String refusalMessage) {
-      this(
-          group,
-          stepSince,
-          deadline,
-          closedEpoch,
-          proofFrom,
-          commands,
-          rule,
-          taints,
-          waiting,
-          refusalReason,
-          refusalMessage,
-          null,
-          null,
-          null,
-          null,
-          null);
-    }
-  }
+          @Nullable List<String> recalled) {}
 
   public record LeftBehind(
       @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,

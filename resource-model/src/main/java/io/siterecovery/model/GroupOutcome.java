@@ -35,25 +35,6 @@ public record GroupOutcome(
   public static final int MAX_LOSSY_FAILOVERS = 16;
   public static final int MAX_MESSAGE = 512;
 
-  public GroupOutcome(
-      String group,
-      int total,
-      int succeeded,
-      @Nullable List<Vm> virtualMachines,
-      @Nullable Confirmation confirmedBy,
-      @Nullable List<String> lossyFailovers,
-      @Nullable String confirmingUser) {
-    this(
-        group,
-        total,
-        succeeded,
-        virtualMachines,
-        confirmedBy,
-        lossyFailovers,
-        confirmingUser,
-        null);
-  }
-
   public enum Confirmation {
     USER,
     OUT_OF_SERVICE_TAINT;

@@ -68,44 +68,6 @@ public record GroupOwnershipSpec(
             maxItems = Names.MEMBERS)
         @Nullable List<FailoverSpec.FromSnapshot> fromSnapshots) {
 
-  public GroupOwnershipSpec(
-      String namespace,
-      String group,
-      Holder holder,
-      long epoch,
-      @Nullable String operation,
-      @Nullable String operationName,
-      @Nullable Instance instance,
-      @Nullable List<Past> history,
-      @Nullable String meant,
-      @Nullable List<String> leftBehind) {
-    this(
-        namespace,
-        group,
-        holder,
-        epoch,
-        operation,
-        operationName,
-        instance,
-        history,
-        meant,
-        leftBehind,
-        null);
-  }
-
-  public GroupOwnershipSpec(
-      String namespace,
-      String group,
-      Holder holder,
-      long epoch,
-      @Nullable String operation,
-      @Nullable String operationName,
-      @Nullable Instance instance,
-      @Nullable List<Past> history,
-      @Nullable String meant) {
-    this(namespace, group, holder, epoch, operation, operationName, instance, history, meant, null);
-  }
-
   @Rule(
       value =
           "(has(self.at) ? 1 : 0) + (has(self.moving) ? 1 : 0)"

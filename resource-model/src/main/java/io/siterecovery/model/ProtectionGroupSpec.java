@@ -118,113 +118,28 @@ public record ProtectionGroupSpec(
   }
 
   public ProtectionGroupSpec(
-      @Nullable List<Member> virtualMachines,
-      @Nullable String desiredState,
-      @Nullable ReplicationPolicy replicationPolicy,
-      @Nullable Boolean paused,
-      @Nullable Integer priority,
-      @Nullable String driftPolicy,
-      @Nullable String vmPower,
-      @Nullable TestSchedule testSchedule,
-      @Nullable String shutdown,
-      @Nullable VmSelector selector,
-      @Nullable List<String> include,
-      @Nullable Boolean keepAddresses,
-      @Nullable List<DnsName> dns) {
-    this(
-        virtualMachines,
-        desiredState,
-        replicationPolicy,
-        paused,
-        priority,
-        driftPolicy,
-        vmPower,
-        testSchedule,
-        shutdown,
-        selector,
-        include,
-        keepAddresses,
-        dns,
-        null,
-        null);
-  }
-
-  public ProtectionGroupSpec(
-      List<Member> virtualMachines,
-      @Nullable String desiredState,
-      @Nullable ReplicationPolicy replicationPolicy,
-      @Nullable Boolean paused,
-      @Nullable Integer priority,
-      @Nullable String driftPolicy,
-      @Nullable String vmPower,
-      @Nullable TestSchedule testSchedule,
-      @Nullable String shutdown) {
-    this(
-        virtualMachines,
-        desiredState,
-        replicationPolicy,
-        paused,
-        priority,
-        driftPolicy,
-        vmPower,
-        testSchedule,
-        shutdown,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null);
-  }
-
-  public ProtectionGroupSpec(
-      List<Member> virtualMachines,
-      @Nullable String desiredState,
-      @Nullable ReplicationPolicy replicationPolicy,
-      @Nullable Boolean paused,
-      @Nullable Integer priority,
-      @Nullable String driftPolicy,
-      @Nullable String vmPower,
-      @Nullable TestSchedule testSchedule) {
-    this(
-        virtualMachines,
-        desiredState,
-        replicationPolicy,
-        paused,
-        priority,
-        driftPolicy,
-        vmPower,
-        testSchedule,
-        null);
-  }
-
-  public ProtectionGroupSpec(
-      List<Member> virtualMachines,
-      @Nullable String desiredState,
-      @Nullable ReplicationPolicy replicationPolicy,
-      @Nullable Boolean paused,
-      @Nullable Integer priority,
-      @Nullable String driftPolicy,
-      @Nullable String vmPower) {
-    this(
-        virtualMachines,
-        desiredState,
-        replicationPolicy,
-        paused,
-        priority,
-        driftPolicy,
-        vmPower,
-        null);
-  }
-
-  public ProtectionGroupSpec(
       List<Member> virtualMachines,
       @Nullable String desiredState,
       @Nullable ReplicationPolicy replicationPolicy,
       @Nullable Boolean paused,
       @Nullable Integer priority,
       @Nullable String driftPolicy) {
-    this(virtualMachines, desiredState, replicationPolicy, paused, priority, driftPolicy, null);
+    this(
+        virtualMachines,
+        desiredState,
+        replicationPolicy,
+        paused,
+        priority,
+        driftPolicy,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
   }
 
   /** Empty until the selector has added a VM. */
@@ -303,16 +218,6 @@ public record ProtectionGroupSpec(
         String name,
         @Nullable String namespace,
         @Nullable Integer bootGroup,
-        @Nullable List<String> dependsOn,
-        @Nullable String readiness,
-        @Nullable Integer startTimeoutSeconds) {
-      this(name, namespace, bootGroup, dependsOn, readiness, startTimeoutSeconds, null);
-    }
-
-    public Member(
-        String name,
-        @Nullable String namespace,
-        @Nullable Integer bootGroup,
         @Nullable List<String> dependsOn) {
       this(name, namespace, bootGroup, dependsOn, null, null, null);
     }
@@ -376,18 +281,7 @@ public record ProtectionGroupSpec(
               pattern = KeptNetworks.ADDRESS,
               maxLength = KeptNetworks.ADDRESS_LENGTH,
               maxItems = KeptNetworks.MAX_PROBE_ADDRESSES)
-          @Nullable List<String> probeAddresses) {
-
-    public TestSchedule(
-        String cron,
-        @Nullable String timeZone,
-        @Nullable String window,
-        @Nullable Integer keep,
-        @Nullable String testNamespace,
-        @Nullable Verification verification) {
-      this(cron, timeZone, window, keep, testNamespace, verification, null, null);
-    }
-  }
+          @Nullable List<String> probeAddresses) {}
 
   /** When VirtualMachineSnapshots of the group's VMs are taken, and how many are kept. */
   public record SnapshotSchedule(

@@ -85,144 +85,6 @@ public record ProtectionGroupStatus(
   /** Maximum number of entries in {@code pastDataAtRisk}. */
   public static final int MOST_RISKS = 50;
 
-  public ProtectionGroupStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String state,
-      @Nullable Integer vmCount,
-      @Nullable String replication,
-      @Nullable String currentState,
-      @Nullable String replicationHealth,
-      @Nullable String syncState,
-      @Nullable List<String> warnings,
-      @Nullable String activeCluster,
-      @Nullable Long ownershipEpoch,
-      @Nullable List<MemberStatus> virtualMachines,
-      @Nullable DataAtRisk dataAtRisk,
-      @Nullable List<Condition> conditions,
-      @Nullable LastTest lastTest,
-      @Nullable List<RiskStatus> pastDataAtRisk,
-      @Nullable List<UnprotectedVm> unprotected) {
-    this(
-        observedGeneration,
-        state,
-        vmCount,
-        replication,
-        currentState,
-        replicationHealth,
-        syncState,
-        warnings,
-        activeCluster,
-        ownershipEpoch,
-        virtualMachines,
-        dataAtRisk,
-        conditions,
-        lastTest,
-        pastDataAtRisk,
-        unprotected,
-        null,
-        null,
-        null);
-  }
-
-  public ProtectionGroupStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String state,
-      @Nullable Integer vmCount,
-      @Nullable String replication,
-      @Nullable String currentState,
-      @Nullable String replicationHealth,
-      @Nullable String syncState,
-      @Nullable List<String> warnings,
-      @Nullable String activeCluster,
-      @Nullable Long ownershipEpoch,
-      @Nullable List<MemberStatus> virtualMachines,
-      @Nullable DataAtRisk dataAtRisk,
-      @Nullable List<Condition> conditions,
-      @Nullable LastTest lastTest,
-      @Nullable List<RiskStatus> pastDataAtRisk) {
-    this(
-        observedGeneration,
-        state,
-        vmCount,
-        replication,
-        currentState,
-        replicationHealth,
-        syncState,
-        warnings,
-        activeCluster,
-        ownershipEpoch,
-        virtualMachines,
-        dataAtRisk,
-        conditions,
-        lastTest,
-        pastDataAtRisk,
-        null);
-  }
-
-  public ProtectionGroupStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String state,
-      @Nullable Integer vmCount,
-      @Nullable String replication,
-      @Nullable String currentState,
-      @Nullable String replicationHealth,
-      @Nullable String syncState,
-      @Nullable List<String> warnings,
-      @Nullable String activeCluster,
-      @Nullable Long ownershipEpoch,
-      @Nullable List<MemberStatus> virtualMachines,
-      @Nullable DataAtRisk dataAtRisk,
-      @Nullable List<Condition> conditions,
-      @Nullable LastTest lastTest) {
-    this(
-        observedGeneration,
-        state,
-        vmCount,
-        replication,
-        currentState,
-        replicationHealth,
-        syncState,
-        warnings,
-        activeCluster,
-        ownershipEpoch,
-        virtualMachines,
-        dataAtRisk,
-        conditions,
-        lastTest,
-        null);
-  }
-
-  public ProtectionGroupStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String state,
-      @Nullable Integer vmCount,
-      @Nullable String replication,
-      @Nullable String currentState,
-      @Nullable String replicationHealth,
-      @Nullable String syncState,
-      @Nullable List<String> warnings,
-      @Nullable String activeCluster,
-      @Nullable Long ownershipEpoch,
-      @Nullable List<MemberStatus> virtualMachines,
-      @Nullable DataAtRisk dataAtRisk,
-      @Nullable List<Condition> conditions) {
-    this(
-        observedGeneration,
-        state,
-        vmCount,
-        replication,
-        currentState,
-        replicationHealth,
-        syncState,
-        warnings,
-        activeCluster,
-        ownershipEpoch,
-        virtualMachines,
-        dataAtRisk,
-        conditions,
-        null);
-  }
-
   public ProtectionGroupStatus withFindings(List<Finding> found) {
     return ProtectionGroupStatusBuilder.builder(this).findings(found).build();
   }
@@ -280,22 +142,7 @@ public record ProtectionGroupStatus(
               value =
                   "Times of the VM's latest successful scheduled snapshots, newest first. pgctl restore --list shows all snapshots.",
               maxItems = MAX_SNAPSHOTS)
-          @Nullable List<Instant> snapshots) {
-
-    public MemberStatus(
-        String name,
-        String state,
-        @Nullable String reason,
-        @Nullable List<VolumeStatus> volumes,
-        @Nullable DivergedData divergence) {
-      this(name, state, reason, volumes, divergence, null, null, null, null, null);
-    }
-
-    public MemberStatus(
-        String name, String state, @Nullable String reason, @Nullable List<VolumeStatus> volumes) {
-      this(name, state, reason, volumes, null);
-    }
-  }
+          @Nullable List<Instant> snapshots) {}
 
   public record Launcher(
       @Schema(value = "Requested memory in bytes.", min = 0) long memoryBytes,
@@ -358,28 +205,6 @@ public record ProtectionGroupStatus(
               "Time when the standby site was last known to have all writes. Unset while it has them.")
           @Nullable Instant lastInSync) {
 
-    public VolumeStatus(
-        String pvc,
-        @Nullable String drbdResource,
-        @Nullable Integer volume,
-        @Nullable String localDisk,
-        @Nullable String peerDisk,
-        @Nullable String replication,
-        @Nullable Long outOfSyncBytes,
-        @Nullable Instant since) {
-      this(
-          pvc,
-          drbdResource,
-          volume,
-          localDisk,
-          peerDisk,
-          replication,
-          outOfSyncBytes,
-          since,
-          null,
-          null);
-    }
-
     public VolumeStatus withStandby(String state, @Nullable Instant inSyncAt) {
       return ProtectionGroupStatusVolumeStatusBuilder.builder(this)
           .standby(state)
@@ -405,10 +230,6 @@ public record ProtectionGroupStatus(
 
     public DataAtRisk(long bytes, @Nullable Instant since, @Nullable Boolean unknown) {
       this(bytes, since, unknown, null);
-    }
-
-    public DataAtRisk(long bytes, @Nullable Instant since) {
-      this(bytes, since, null);
     }
   }
 }

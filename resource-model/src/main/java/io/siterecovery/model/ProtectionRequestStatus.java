@@ -62,29 +62,6 @@ public record ProtectionRequestStatus(
         @Nullable List<Condition> conditions,
     @Schema("Progress of the initial sync.") @Nullable Sync sync) {
 
-  public ProtectionRequestStatus(
-      @Nullable String phase,
-      @Nullable String message,
-      @Nullable String step,
-      @Nullable Instant since,
-      @Nullable String cluster,
-      @Nullable Long stoppedGeneration,
-      @Nullable Long observedGeneration,
-      @Nullable List<Disk> disks,
-      @Nullable List<Condition> conditions) {
-    this(
-        phase,
-        message,
-        step,
-        since,
-        cluster,
-        stoppedGeneration,
-        observedGeneration,
-        disks,
-        conditions,
-        null);
-  }
-
   /** The status before the first observation. */
   public static final ProtectionRequestStatus NONE =
       ProtectionRequestStatusBuilder.builder().build();

@@ -147,39 +147,6 @@ public record ProtectionZoneSpec(
       @Nullable List<StorageClassMapping> storageClassMappings,
       @Nullable Map<String, Integer> timeouts,
       @Nullable LinstorService linstor,
-      @Nullable String drbdActions,
-      @Nullable TestIsolation testIsolation,
-      @Nullable Integer historyLimit) {
-    this(
-        primary,
-        dr,
-        storageModel,
-        namespaces,
-        failureResponse,
-        automaticDelaySeconds,
-        taintPolicy,
-        drbdTaints,
-        storageClassMappings,
-        timeouts,
-        linstor,
-        drbdActions,
-        testIsolation,
-        historyLimit,
-        null);
-  }
-
-  public ProtectionZoneSpec(
-      Site primary,
-      Site dr,
-      @Nullable String storageModel,
-      @Nullable List<String> namespaces,
-      @Nullable String failureResponse,
-      @Nullable Integer automaticDelaySeconds,
-      @Nullable String taintPolicy,
-      @Nullable List<String> drbdTaints,
-      @Nullable List<StorageClassMapping> storageClassMappings,
-      @Nullable Map<String, Integer> timeouts,
-      @Nullable LinstorService linstor,
       @Nullable String drbdActions) {
     this(
         primary,
@@ -195,33 +162,7 @@ public record ProtectionZoneSpec(
         linstor,
         drbdActions,
         null,
-        null);
-  }
-
-  public ProtectionZoneSpec(
-      Site primary,
-      Site dr,
-      @Nullable String storageModel,
-      @Nullable List<String> namespaces,
-      @Nullable String failureResponse,
-      @Nullable Integer automaticDelaySeconds,
-      @Nullable String taintPolicy,
-      @Nullable List<String> drbdTaints,
-      @Nullable List<StorageClassMapping> storageClassMappings,
-      @Nullable Map<String, Integer> timeouts,
-      @Nullable LinstorService linstor) {
-    this(
-        primary,
-        dr,
-        storageModel,
-        namespaces,
-        failureResponse,
-        automaticDelaySeconds,
-        taintPolicy,
-        drbdTaints,
-        storageClassMappings,
-        timeouts,
-        linstor,
+        null,
         null);
   }
 
@@ -247,6 +188,10 @@ public record ProtectionZoneSpec(
         drbdTaints,
         storageClassMappings,
         timeouts,
+        null,
+        null,
+        null,
+        null,
         null);
   }
 
@@ -309,21 +254,7 @@ public record ProtectionZoneSpec(
               pattern =
                   "^https?://([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?/?$",
               maxLength = 280)
-          @Nullable String url) {
-
-    public LinstorService(
-        @Nullable String cluster,
-        @Nullable String namespace,
-        @Nullable String service,
-        @Nullable Integer testSpacePercent) {
-      this(cluster, namespace, service, testSpacePercent, null);
-    }
-
-    public LinstorService(
-        @Nullable String cluster, @Nullable String namespace, @Nullable String service) {
-      this(cluster, namespace, service, null);
-    }
-  }
+          @Nullable String url) {}
 
   public record Site(
       @Schema(

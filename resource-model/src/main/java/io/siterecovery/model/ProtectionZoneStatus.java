@@ -51,59 +51,6 @@ public record ProtectionZoneStatus(
   public static final Duration REPORT_INTERVAL = Duration.ofSeconds(20);
   public static final Duration STALE_AFTER = Duration.ofSeconds(60);
 
-  public ProtectionZoneStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String phase,
-      @Nullable List<SiteStatus> sites,
-      @Nullable List<LimitStatus> limits,
-      @Nullable List<Condition> conditions,
-      @Nullable List<String> namespaces,
-      @Nullable String verdicts,
-      @Nullable List<RiskStatus> dataAtRisk) {
-    this(
-        observedGeneration,
-        phase,
-        sites,
-        limits,
-        conditions,
-        namespaces,
-        verdicts,
-        dataAtRisk,
-        null,
-        null);
-  }
-
-  public ProtectionZoneStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String phase,
-      @Nullable List<SiteStatus> sites,
-      @Nullable List<LimitStatus> limits,
-      @Nullable List<Condition> conditions,
-      @Nullable List<String> namespaces,
-      @Nullable String verdicts) {
-    this(
-        observedGeneration,
-        phase,
-        sites,
-        limits,
-        conditions,
-        namespaces,
-        verdicts,
-        null,
-        null,
-        null);
-  }
-
-  public ProtectionZoneStatus(
-      @Nullable Long observedGeneration,
-      @Nullable String phase,
-      @Nullable List<SiteStatus> sites,
-      @Nullable List<LimitStatus> limits,
-      @Nullable List<Condition> conditions,
-      @Nullable List<String> namespaces) {
-    this(observedGeneration, phase, sites, limits, conditions, namespaces, null);
-  }
-
   /** A copy with other limits. */
   public ProtectionZoneStatus with(@Nullable List<LimitStatus> counted) {
     return ProtectionZoneStatusBuilder.builder(this).limits(counted).build();
@@ -134,12 +81,7 @@ public record ProtectionZoneStatus(
       @Schema(
               "True if no upper bound is known. In that case, 0 bytes does not "
                   + "mean that no data is at risk.")
-          @Nullable Boolean unknown) {
-
-    public RiskStatus(Instant at, long bytes) {
-      this(at, bytes, null);
-    }
-  }
+          @Nullable Boolean unknown) {}
 
   public record LimitStatus(
       @Schema(
@@ -173,11 +115,5 @@ public record ProtectionZoneStatus(
           @Nullable List<String> warnings,
       @Schema(
               "True in the first seconds after the site stopped answering, until DRBD shows whether it is down.")
-          @Nullable Boolean checking) {
-
-    public SiteStatus(
-        String name, String verdict, @Nullable Instant since, @Nullable List<String> witnesses) {
-      this(name, verdict, since, witnesses, null, null);
-    }
-  }
+          @Nullable Boolean checking) {}
 }

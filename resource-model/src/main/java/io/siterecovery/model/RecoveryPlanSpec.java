@@ -56,10 +56,6 @@ public record RecoveryPlanSpec(
   public static final String PAUSE = "Pause";
   public static final String CONTINUE = "Continue";
 
-  public RecoveryPlanSpec(List<Stage> stages) {
-    this(stages, null, null, null, null, null, null);
-  }
-
   public List<Step> stepsBeforeStop() {
     return Objects.requireNonNullElse(beforeStop, List.of());
   }
@@ -200,12 +196,7 @@ public record RecoveryPlanSpec(
               value =
                   "What happens if a hook fails. Pause: wait for a RecoveryDecision, or roll back if the run has not committed. Continue: go on. Defaults to Pause in planned runs, and to Continue in others.",
               words = {PAUSE, CONTINUE})
-          @Nullable String onFailure) {
-
-    public Step(String name, @Nullable When when, Approval approval) {
-      this(name, when, approval, null, null, null, null, null, null);
-    }
-  }
+          @Nullable String onFailure) {}
 
   public record JobHook(
       @Schema(
@@ -270,11 +261,5 @@ public record RecoveryPlanSpec(
               value =
                   "What the approver should check or do first. It is shown wherever the run asks for the approval.",
               maxLength = 1024)
-          @Nullable String instructions) {
-
-    public Approval(
-        List<String> users, @Nullable Boolean notRequester, @Nullable Integer expectedSeconds) {
-      this(users, notRequester, expectedSeconds, null);
-    }
-  }
+          @Nullable String instructions) {}
 }

@@ -48,26 +48,6 @@ public record RecoveryPlanStatus(
 
   static final int MAX_ITEMS = RecoveryPlanSpec.MAX_GROUPS + RecoveryPlanSpec.MAX_STEPS;
 
-  public RecoveryPlanStatus(
-      @Nullable Long observedGeneration,
-      @Nullable Integer groupCount,
-      @Nullable List<Condition> conditions,
-      @Nullable Forecast forecast,
-      @Nullable Instant lastTestedAt,
-      @Nullable History history) {
-    this(
-        observedGeneration,
-        groupCount,
-        conditions,
-        forecast,
-        lastTestedAt,
-        history,
-        null,
-        null,
-        null,
-        null);
-  }
-
   public RecoveryPlanStatus with(SiteRecovery part) {
     return RecoveryPlanStatusBuilder.builder(this).siteRecovery(part).build();
   }

@@ -136,100 +136,6 @@ public record RecoveryRunSpec(
 
   private static final int MAX_STEP_NAME = 256;
 
-  public RecoveryRunSpec(
-      @Nullable String plan,
-      @Nullable AllGroups allGroups,
-      @Nullable String type,
-      String targetCluster,
-      @Nullable Boolean force,
-      @Nullable String reason,
-      @Nullable Boolean dryRun,
-      @Nullable Boolean cancel,
-      @Nullable Boolean release,
-      @Nullable String testNamespace,
-      @Nullable List<Group> groups,
-      @Nullable Boolean partial,
-      @Nullable Boolean unattended,
-      @Nullable Boolean keep) {
-    this(
-        plan,
-        allGroups,
-        type,
-        targetCluster,
-        force,
-        reason,
-        dryRun,
-        cancel,
-        release,
-        testNamespace,
-        groups,
-        partial,
-        unattended,
-        keep,
-        null,
-        null);
-  }
-
-  public RecoveryRunSpec(
-      @Nullable String plan,
-      @Nullable AllGroups allGroups,
-      @Nullable String type,
-      String targetCluster,
-      @Nullable Boolean force,
-      @Nullable String reason,
-      @Nullable Boolean dryRun,
-      @Nullable Boolean cancel,
-      @Nullable Boolean release,
-      @Nullable String testNamespace,
-      @Nullable List<Group> groups,
-      @Nullable Boolean partial,
-      @Nullable Boolean unattended) {
-    this(
-        plan,
-        allGroups,
-        type,
-        targetCluster,
-        force,
-        reason,
-        dryRun,
-        cancel,
-        release,
-        testNamespace,
-        groups,
-        partial,
-        unattended,
-        null);
-  }
-
-  public RecoveryRunSpec(
-      @Nullable String plan,
-      @Nullable AllGroups allGroups,
-      @Nullable String type,
-      String targetCluster,
-      @Nullable Boolean force,
-      @Nullable String reason,
-      @Nullable Boolean dryRun,
-      @Nullable Boolean cancel,
-      @Nullable Boolean release,
-      @Nullable String testNamespace,
-      @Nullable List<Group> groups,
-      @Nullable Boolean partial) {
-    this(
-        plan,
-        allGroups,
-        type,
-        targetCluster,
-        force,
-        reason,
-        dryRun,
-        cancel,
-        release,
-        testNamespace,
-        groups,
-        partial,
-        null);
-  }
-
   /** The name of the step in which a run with {@code groups} records the run of one plan. */
   public static String stepOfPlan(String plan) {
     String name = "Plan " + plan;
@@ -244,12 +150,7 @@ public record RecoveryRunSpec(
           String from,
       @Schema(
               "Recovers the site as pgctl failover --all does: each group follows its RecoveryPlan, and the others fail over at once and independently. The run records its choice in status.plan.groups. Not for tests.")
-          @Nullable Boolean followPlans) {
-
-    public AllGroups(String from) {
-      this(from, null);
-    }
-  }
+          @Nullable Boolean followPlans) {}
 
   public record Group(
       @Schema(

@@ -109,64 +109,6 @@ public record RecoveryRunStatus(
   public static final int MAX_STEP_MESSAGE = 1024;
   public static final int MAX_MEASURED_LOSSES = 512;
 
-  public RecoveryRunStatus(
-      @Nullable Long observedGeneration,
-      @Nullable Phase phase,
-      @Nullable String state,
-      @Nullable Result result,
-      @Nullable String message,
-      @Nullable String failure,
-      @Nullable String requestedBy,
-      @Nullable Plan plan,
-      @Nullable String sourceCluster,
-      @Nullable String targetCluster,
-      @Nullable Force force,
-      @Nullable Instant startedAt,
-      @Nullable Instant outageSince,
-      @Nullable Instant committedAt,
-      @Nullable Instant finishedAt,
-      @Nullable Long rtoSeconds,
-      @Nullable List<Step> steps,
-      @Nullable List<Decision> decisions,
-      @Nullable List<Step> earlierAttempts,
-      @Nullable List<String> suspended,
-      @Nullable Instant releasedAt,
-      @Nullable List<String> warnings,
-      @Nullable Instant heartbeatAt,
-      @Nullable Boolean needsConfirmation) {
-    this(
-        observedGeneration,
-        phase,
-        state,
-        result,
-        message,
-        failure,
-        requestedBy,
-        plan,
-        sourceCluster,
-        targetCluster,
-        force,
-        startedAt,
-        outageSince,
-        committedAt,
-        finishedAt,
-        rtoSeconds,
-        steps,
-        decisions,
-        earlierAttempts,
-        suspended,
-        releasedAt,
-        warnings,
-        heartbeatAt,
-        needsConfirmation,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null);
-  }
-
   /** What pgctl and Site Manager show, which have their own ways to decide. */
   public String described() {
     return summary != null ? summary : Objects.requireNonNullElse(message, "not started yet");
@@ -266,20 +208,7 @@ public record RecoveryRunStatus(
               value =
                   "With allGroups.followPlans: the groups and plans that the run chose, in the form of spec.groups.",
               maxItems = RecoveryPlanSpec.MAX_GROUPS)
-          @Nullable List<RecoveryRunSpec.Group> groups) {
-
-    public Plan(
-        @Nullable Long generation,
-        String digest,
-        RecoveryPlanSpec resolved,
-        @Nullable List<String> unresolved) {
-      this(generation, digest, resolved, unresolved, null);
-    }
-
-    public Plan(@Nullable Long generation, String digest, RecoveryPlanSpec resolved) {
-      this(generation, digest, resolved, null);
-    }
-  }
+          @Nullable List<RecoveryRunSpec.Group> groups) {}
 
   /** The progress of a group, or of a step of the plan. */
   public record Step(
@@ -330,41 +259,6 @@ public record RecoveryRunStatus(
                   "What changed the group's ownership outside the run. The run then leaves the group alone.",
               maxLength = MAX_STEP_MESSAGE)
           @Nullable String overtakenBy) {
-    public Step(
-        String name,
-        @Nullable String stage,
-        StepState state,
-        int attempt,
-        @Nullable Boolean paused,
-        @Nullable String child,
-        @Nullable String childUid,
-        @Nullable Instant startedAt,
-        @Nullable Double seconds,
-        @Nullable String dataLoss,
-        @Nullable String message,
-        @Nullable Integer exitCode,
-        @Nullable String rule,
-        @Nullable String overrides,
-        @Nullable String dataLossDetail) {
-      this(
-          name,
-          stage,
-          state,
-          attempt,
-          paused,
-          child,
-          childUid,
-          startedAt,
-          seconds,
-          dataLoss,
-          message,
-          exitCode,
-          rule,
-          overrides,
-          dataLossDetail,
-          null,
-          null);
-    }
 
     @JsonIgnore
     public boolean isGroup() {

@@ -64,68 +64,6 @@ public record RunReport(
   /** The version that a run stores when it ends. A run that has stored none has version 1. */
   public static final int VERSION = 2;
 
-  public RunReport(
-      int reportVersion,
-      String deployment,
-      String run,
-      String uid,
-      @Nullable String planName,
-      String type,
-      boolean dryRun,
-      @Nullable String reason,
-      @Nullable String requestedBy,
-      @Nullable String sourceCluster,
-      @Nullable String targetCluster,
-      String state,
-      Result result,
-      String message,
-      @Nullable Instant startedAt,
-      @Nullable Instant outageSince,
-      @Nullable Instant committedAt,
-      @Nullable Instant finishedAt,
-      Rto rto,
-      @Nullable String dataLoss,
-      List<String> notTested,
-      List<String> warnings,
-      List<Step> steps,
-      List<Step> earlierAttempts,
-      List<Decision> decisions,
-      List<String> suspended,
-      RecoveryRunStatus.@Nullable Plan plan) {
-    this(
-        reportVersion,
-        deployment,
-        run,
-        uid,
-        planName,
-        type,
-        dryRun,
-        reason,
-        requestedBy,
-        sourceCluster,
-        targetCluster,
-        state,
-        result,
-        message,
-        startedAt,
-        outageSince,
-        committedAt,
-        finishedAt,
-        rto,
-        dataLoss,
-        notTested,
-        warnings,
-        steps,
-        earlierAttempts,
-        decisions,
-        suspended,
-        plan,
-        null,
-        null,
-        null,
-        null);
-  }
-
   /**
    * @param met unset unless there are both an objective and a measurement
    * @param serviceVerified whether the measurement ends with a check of the service, rather than

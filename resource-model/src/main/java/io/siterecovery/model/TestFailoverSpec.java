@@ -104,65 +104,6 @@ public record TestFailoverSpec(
 
   public static final String DEFAULT_NAMESPACE = "dr-test-isolated";
 
-  public TestFailoverSpec(
-      GroupReference protectionGroupRef,
-      @Nullable String testNamespace,
-      @Nullable String snapshotClassName,
-      @Nullable Verification verification,
-      @Nullable String cleanupPolicy,
-      @Nullable String retentionTime,
-      @Nullable Instant startBefore,
-      @Nullable Shared shared) {
-    this(
-        protectionGroupRef,
-        testNamespace,
-        snapshotClassName,
-        verification,
-        cleanupPolicy,
-        retentionTime,
-        startBefore,
-        shared,
-        null,
-        null,
-        null);
-  }
-
-  public TestFailoverSpec(
-      GroupReference protectionGroupRef,
-      @Nullable String testNamespace,
-      @Nullable String snapshotClassName,
-      @Nullable Verification verification,
-      @Nullable String cleanupPolicy,
-      @Nullable String retentionTime,
-      @Nullable Instant startBefore) {
-    this(
-        protectionGroupRef,
-        testNamespace,
-        snapshotClassName,
-        verification,
-        cleanupPolicy,
-        retentionTime,
-        startBefore,
-        null);
-  }
-
-  public TestFailoverSpec(
-      GroupReference protectionGroupRef,
-      @Nullable String testNamespace,
-      @Nullable String snapshotClassName,
-      @Nullable Verification verification,
-      @Nullable String cleanupPolicy,
-      @Nullable String retentionTime) {
-    this(
-        protectionGroupRef,
-        testNamespace,
-        snapshotClassName,
-        verification,
-        cleanupPolicy,
-        retentionTime,
-        null);
-  }
-
   @Rule(
       value =
           "self.runUid == oldSelf.runUid && has(self.nameSuffix) == has(oldSelf.nameSuffix) && (!has(self.nameSuffix) || self.nameSuffix == oldSelf.nameSuffix)",
@@ -206,12 +147,7 @@ public record TestFailoverSpec(
                       + "after all VMs have passed verification.",
               maxItems = 16,
               key = "name")
-          @Nullable List<Probe> probes) {
-
-    public Verification(@Nullable Boolean dataConsistency) {
-      this(dataConsistency, null);
-    }
-  }
+          @Nullable List<Probe> probes) {}
 
   /** A check. Jobs find the copies by the names of their VMs. */
   @Rule(

@@ -68,134 +68,6 @@ public record TestFailoverStatus(
   /** The status before the first observation. */
   public static final TestFailoverStatus NONE = TestFailoverStatusBuilder.builder().build();
 
-  public TestFailoverStatus(
-      @Nullable String phase,
-      @Nullable String result,
-      @Nullable String message,
-      @Nullable Instant startedAt,
-      @Nullable Instant finishedAt,
-      @Nullable Instant removedAt,
-      @Nullable String cluster,
-      @Nullable WritePause writePause,
-      @Nullable String snapshot,
-      @Nullable List<Disk> disks,
-      @Nullable List<Machine> virtualMachines,
-      @Nullable String group,
-      @Nullable Report report,
-      @Nullable String orderedBy,
-      @Nullable String oldData) {
-    this(
-        phase,
-        result,
-        message,
-        startedAt,
-        finishedAt,
-        removedAt,
-        cluster,
-        writePause,
-        snapshot,
-        disks,
-        virtualMachines,
-        group,
-        report,
-        orderedBy,
-        oldData,
-        null,
-        null);
-  }
-
-  public TestFailoverStatus(
-      @Nullable String phase,
-      @Nullable String result,
-      @Nullable String message,
-      @Nullable Instant startedAt,
-      @Nullable Instant finishedAt,
-      @Nullable Instant removedAt,
-      @Nullable String cluster,
-      @Nullable WritePause writePause,
-      @Nullable String snapshot,
-      @Nullable List<Disk> disks,
-      @Nullable List<Machine> virtualMachines) {
-    this(
-        phase,
-        result,
-        message,
-        startedAt,
-        finishedAt,
-        removedAt,
-        cluster,
-        writePause,
-        snapshot,
-        disks,
-        virtualMachines,
-        null,
-        null);
-  }
-
-  public TestFailoverStatus(
-      @Nullable String phase,
-      @Nullable String result,
-      @Nullable String message,
-      @Nullable Instant startedAt,
-      @Nullable Instant finishedAt,
-      @Nullable Instant removedAt,
-      @Nullable String cluster,
-      @Nullable WritePause writePause,
-      @Nullable String snapshot,
-      @Nullable List<Disk> disks,
-      @Nullable List<Machine> virtualMachines,
-      @Nullable String group,
-      @Nullable Report report) {
-    this(
-        phase,
-        result,
-        message,
-        startedAt,
-        finishedAt,
-        removedAt,
-        cluster,
-        writePause,
-        snapshot,
-        disks,
-        virtualMachines,
-        group,
-        report,
-        null);
-  }
-
-  public TestFailoverStatus(
-      @Nullable String phase,
-      @Nullable String result,
-      @Nullable String message,
-      @Nullable Instant startedAt,
-      @Nullable Instant finishedAt,
-      @Nullable Instant removedAt,
-      @Nullable String cluster,
-      @Nullable WritePause writePause,
-      @Nullable String snapshot,
-      @Nullable List<Disk> disks,
-      @Nullable List<Machine> virtualMachines,
-      @Nullable String group,
-      @Nullable Report report,
-      @Nullable String orderedBy) {
-    this(
-        phase,
-        result,
-        message,
-        startedAt,
-        finishedAt,
-        removedAt,
-        cluster,
-        writePause,
-        snapshot,
-        disks,
-        virtualMachines,
-        group,
-        report,
-        orderedBy,
-        null);
-  }
-
   /** Returns a copy with a new phase and message. */
   public TestFailoverStatus in(String next, String words) {
     return progress(next, result, words, finishedAt, removedAt);
@@ -277,16 +149,7 @@ public record TestFailoverStatus(
       @Schema(value = "Result of each probe.", maxItems = 16, key = "name")
           @Nullable List<ProbeResult> probes,
       @Schema("Result of the network isolation check that ran before the VMs " + "started.")
-          @Nullable Isolation isolation) {
-
-    public Report(
-        @Nullable Boolean inconclusive,
-        @Nullable Long recoverySeconds,
-        @Nullable Long estimateSeconds,
-        @Nullable List<ProbeResult> probes) {
-      this(inconclusive, recoverySeconds, estimateSeconds, probes, null);
-    }
-  }
+          @Nullable Isolation isolation) {}
 
   /** Whether pods in the test's namespace can connect to addresses outside it. */
   public record Isolation(
@@ -369,15 +232,5 @@ public record TestFailoverStatus(
 
     public static final int MAX_WARNINGS = 5;
     public static final int MAX_WARNING_LENGTH = 500;
-
-    public Machine(
-        String name,
-        String state,
-        @Nullable Instant since,
-        @Nullable Long seconds,
-        @Nullable Boolean agent,
-        @Nullable String message) {
-      this(name, state, since, seconds, agent, message, null, null, null);
-    }
   }
 }

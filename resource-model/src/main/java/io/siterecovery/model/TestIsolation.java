@@ -35,10 +35,6 @@ public record TestIsolation(
     this(policy, image, dnsImage, null);
   }
 
-  public TestIsolation(@Nullable String policy, @Nullable String image) {
-    this(policy, image, null);
-  }
-
   public static final TestIsolation DEFAULT = new TestIsolation(null, null, null);
 
   /** Whether VMs start only in a namespace whose isolation is confirmed. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.GroupOwnershipSpec;
+import io.siterecovery.model.GroupOwnershipSpecBuilder;
 import io.siterecovery.model.StartGuard;
 import java.util.List;
 import java.util.Map;
@@ -91,16 +92,12 @@ class DirectReleaseTest {
             : new GroupOwnershipSpec.Holder(words[0].equals("west") ? "west" : "east", null, null);
     return Optional.of(
         List.of(
-            new GroupOwnershipSpec(
-                "shop",
-                "web",
-                holder,
-                Long.parseLong(words[1]),
-                null,
-                null,
-                null,
-                null,
-                null,
-                words[0].equals("left") ? List.of("vm") : null)));
+            GroupOwnershipSpecBuilder.builder()
+                .namespace("shop")
+                .group("web")
+                .holder(holder)
+                .epoch(Long.parseLong(words[1]))
+                .leftBehind(words[0].equals("left") ? List.of("vm") : null)
+                .build()));
   }
 }

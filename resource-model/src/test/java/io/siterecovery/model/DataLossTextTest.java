@@ -15,26 +15,47 @@ class DataLossTextTest {
 
   @Test
   void only_a_verified_figure_is_shown_as_a_number() {
-    assertThat(DataLossText.of(new DataLoss("NoLoss", 0L, AT, null), AT, false)).isEqualTo("none");
-    assertThat(DataLossText.of(new DataLoss("Lossy", 4097L, null, null), AT, false))
+    assertThat(
+            DataLossText.of(
+                FailoverStatusDataLossBuilder.builder()
+                    .verdict("NoLoss")
+                    .bytes(0L)
+                    .since(AT)
+                    .build(),
+                AT,
+                false))
+        .isEqualTo("none");
+    assertThat(
+            DataLossText.of(
+                FailoverStatusDataLossBuilder.builder().verdict("Lossy").bytes(4097L).build(),
+                AT,
+                false))
         .isEqualTo("at most 5 KiB");
-    assertThat(DataLossText.of(new DataLoss("Lossy", null, null, null), AT, false))
+    assertThat(
+            DataLossText.of(
+                FailoverStatusDataLossBuilder.builder().verdict("Lossy").build(), AT, false))
         .isEqualTo("unknown");
-    assertThat(DataLossText.of(new DataLoss("Unknown", 0L, AT, null), AT, false))
+    assertThat(
+            DataLossText.of(
+                FailoverStatusDataLossBuilder.builder()
+                    .verdict("Unknown")
+                    .bytes(0L)
+                    .since(AT)
+                    .build(),
+                AT,
+                false))
         .isEqualTo("unknown (last in sync at 21:39:46 UTC)");
     assertThat(DataLossText.of(null, AT, false)).isEqualTo("unknown");
   }
 
   private static DataLoss lost(int secondsLater, boolean inSync, long counted) {
-    return new DataLoss(
-        "Unknown",
-        null,
-        AT,
-        null,
-        counted,
-        new LastContact("cluster1", AT.plusSeconds(secondsLater), inSync),
-        DataLoss.PENDING,
-        null);
+    return FailoverStatusDataLossBuilder.builder()
+        .verdict("Unknown")
+        .since(AT)
+        .countedBytes(counted)
+        .lastContact(new LastContact("cluster1", AT.plusSeconds(secondsLater), inSync))
+        .measurement(DataLoss.PENDING)
+        .build();
   }
 
   @Test
@@ -59,7 +80,8 @@ class DataLossTextTest {
 
   @Test
   void a_total_claims_only_what_holds_for_each_group() {
-    DataLoss none = new DataLoss("NoLoss", 0L, AT, null);
+    DataLoss none =
+        FailoverStatusDataLossBuilder.builder().verdict("NoLoss").bytes(0L).since(AT).build();
     DataLoss inSync = lost(30, true, 0);
     assertThat(total(none, none)).isEqualTo("none");
     assertThat(total(none, inSync, lost(31, true, 0))).isEqualTo("none if cluster1 lost power");
@@ -67,8 +89,24 @@ class DataLossTextTest {
     assertThat(total(inSync, lost(30, false, 4096), lost(30, false, 4096)))
         .isEqualTo("at least 8 KiB");
     assertThat(total(inSync, lost(300, true, 0))).isEqualTo("unknown");
-    assertThat(total(inSync, new DataLoss("Lossy", 4096L, AT, null))).isEqualTo("unknown");
-    assertThat(total(none, new DataLoss("Lossy", 4096L, AT, null))).isEqualTo("at most 4 KiB");
+    assertThat(
+            total(
+                inSync,
+                FailoverStatusDataLossBuilder.builder()
+                    .verdict("Lossy")
+                    .bytes(4096L)
+                    .since(AT)
+                    .build()))
+        .isEqualTo("unknown");
+    assertThat(
+            total(
+                none,
+                FailoverStatusDataLossBuilder.builder()
+                    .verdict("Lossy")
+                    .bytes(4096L)
+                    .since(AT)
+                    .build()))
+        .isEqualTo("at most 4 KiB");
   }
 
   private static String total(DataLoss... losses) {
@@ -77,13 +115,21 @@ class DataLossTextTest {
 
   @Test
   void no_loss_is_not_claimed_for_vms_that_are_not_recovered() {
-    assertThat(DataLossText.of(new DataLoss("NoLoss", 0L, AT, null), AT, true))
+    assertThat(
+            DataLossText.of(
+                FailoverStatusDataLossBuilder.builder()
+                    .verdict("NoLoss")
+                    .bytes(0L)
+                    .since(AT)
+                    .build(),
+                AT,
+                true))
         .isEqualTo("none for the VMs that fail over");
   }
 
   @Test
   void data_at_risk_has_the_same_wording() {
-    assertThat(DataLossText.atRisk(new DataAtRisk(0, null), AT)).isEqualTo("none");
+    assertThat(DataLossText.atRisk(new DataAtRisk(0, null, null, null), AT)).isEqualTo("none");
     assertThat(DataLossText.atRisk(new DataAtRisk(0, AT, true), AT))
         .isEqualTo("unknown (last in sync at 21:39:46 UTC)");
     assertThat(DataLossText.atRisk(new DataAtRisk(8192, null, true), AT))

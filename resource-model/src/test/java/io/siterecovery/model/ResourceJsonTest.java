@@ -74,22 +74,18 @@ class ResourceJsonTest {
   void status_goes_there_and_back_with_times_and_without_nulls() {
     Instant since = Instant.parse("2026-11-21T10:00:00.25Z");
     FailoverStatus status =
-        new FailoverStatus(
-            3L,
-            "StoppingOnSource",
-            "InProgress",
-            null,
-            "StoppingVMs",
-            null,
-            since,
-            null,
-            Map.of("Closing", 0.25),
-            "cluster1",
-            "cluster2",
-            List.of(),
-            null,
-            null,
-            List.of());
+        FailoverStatusBuilder.builder()
+            .observedGeneration(3L)
+            .phase("StoppingOnSource")
+            .status("InProgress")
+            .step("StoppingVMs")
+            .startedAt(since)
+            .durations(Map.of("Closing", 0.25))
+            .sourceCluster("cluster1")
+            .targetCluster("cluster2")
+            .virtualMachines(List.of())
+            .conditions(List.of())
+            .build();
     JsonNode json = ResourceJson.write(status);
     assertThat(json.toString())
         .contains("\"startedAt\":\"2026-11-21T10:00:00.250Z\"")

@@ -58,7 +58,7 @@ class AgentProgressTest {
   @Test
   void an_offset_from_before_kafka_lost_the_topic_acknowledges_nothing() {
     AgentBeat heartbeat =
-        new AgentBeat("n", "i", 0, true, Instant.EPOCH, Map.of(), 5_000L, null, null);
+        new AgentBeat("n", "i", 0, true, Instant.EPOCH, Map.of(), 5_000L, null, null, null, null);
 
     assertThat(agent.heartbeat(heartbeat, 3, Instant.EPOCH, true).acknowledgedOffset()).isNull();
     assertThat(agent.heartbeat(heartbeat, 5_001, Instant.EPOCH, true).acknowledgedOffset())
@@ -68,7 +68,18 @@ class AgentProgressTest {
   private boolean heartbeat(
       String incarnation, long sequence, boolean streamComplete, boolean live) {
     AgentBeat heartbeat =
-        new AgentBeat("n", incarnation, sequence, streamComplete, Instant.EPOCH, Map.of());
+        new AgentBeat(
+            "n",
+            incarnation,
+            sequence,
+            streamComplete,
+            Instant.EPOCH,
+            Map.of(),
+            null,
+            null,
+            null,
+            null,
+            null);
     return agent.heartbeat(heartbeat, 1, Instant.EPOCH, live).complete();
   }
 }

@@ -93,7 +93,7 @@ public final class SampleReplica {
   }
 
   public void answered(String id, DrbdAction action, ActionOutcome outcome, String message) {
-    lastAction = new DrbdActionResult(id, action, outcome, message, NOW);
+    lastAction = new DrbdActionResult(id, Word.of(action), Word.of(outcome), message, NOW);
   }
 
   public NodeReport report() {
@@ -153,6 +153,7 @@ public final class SampleReplica {
         "C",
         link.twoPrimaries,
         up && !link.writesInFlight,
-        link.lastInSync);
+        link.lastInSync,
+        null);
   }
 }

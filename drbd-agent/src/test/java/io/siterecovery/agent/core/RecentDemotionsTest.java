@@ -41,7 +41,7 @@ class RecentDemotionsTest {
   private static Optional<DrbdResourceState> state(Role own, Role ofPeer) {
     Word<ConnectionState> connected = Word.of(ConnectionState.CONNECTED);
     Peer peer =
-        new Peer("n2", 1, connected, Word.of(ofPeer), null, List.of(), "C", null, null, null);
+        new Peer("n2", 1, connected, Word.of(ofPeer), null, List.of(), "C", null, null, null, null);
     return Optional.of(
         new DrbdResourceState(
             "n1",

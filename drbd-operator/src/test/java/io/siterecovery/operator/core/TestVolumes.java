@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DrbdVolumeSpec;
+import io.siterecovery.model.DrbdVolumeSpecBuilder;
 import io.siterecovery.model.DrbdVolumeStatus;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -45,17 +46,43 @@ public final class TestVolumes {
 
   /** Where the VM runs, before it uses the frontend PVC. */
   public static DrbdVolumeSpec source(String mode, boolean cutover) {
-    return new DrbdVolumeSpec("db", SIZE, mode, null, "C", "Primary", PEER, cutover, null, 0);
+    return DrbdVolumeSpecBuilder.builder()
+        .sourcePVC("db")
+        .sizeBytes(SIZE)
+        .volumeMode(mode)
+        .protocol("C")
+        .role("Primary")
+        .peer(PEER)
+        .cutover(cutover)
+        .nodeId(0)
+        .build();
   }
 
   /** Where the VM runs, once it uses the frontend PVC. */
   static DrbdVolumeSpec adopted(String mode, boolean cutover, DrbdVolumeSpec.Peer peer) {
-    return new DrbdVolumeSpec(null, SIZE, mode, null, "C", "Primary", peer, cutover, "db", 0);
+    return DrbdVolumeSpecBuilder.builder()
+        .sizeBytes(SIZE)
+        .volumeMode(mode)
+        .protocol("C")
+        .role("Primary")
+        .peer(peer)
+        .cutover(cutover)
+        .backingPVC("db")
+        .nodeId(0)
+        .build();
   }
 
   static DrbdVolumeSpec target(String mode, DrbdVolumeSpec.@Nullable Peer peer) {
-    return new DrbdVolumeSpec(
-        null, SIZE, mode, "slow", "C", "Secondary", peer, peer != null, null, 1);
+    return DrbdVolumeSpecBuilder.builder()
+        .sizeBytes(SIZE)
+        .volumeMode(mode)
+        .storageClassName("slow")
+        .protocol("C")
+        .role("Secondary")
+        .peer(peer)
+        .cutover(peer != null)
+        .nodeId(1)
+        .build();
   }
 
   static Volume with(Volume volume, DrbdVolumeSpec spec) {

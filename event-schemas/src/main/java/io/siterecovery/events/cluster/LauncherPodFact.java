@@ -10,9 +10,4 @@ import org.jspecify.annotations.Nullable;
  */
 public record LauncherPodFact(
     ObjectMeta meta, String vm, String phase, @Nullable String node, @Nullable PodSize size)
-    implements ClusterFact {
-
-  public LauncherPodFact(ObjectMeta meta, String vm, String phase, @Nullable String node) {
-    this(meta, vm, phase, node, null);
-  }
-}
+    implements ClusterFact {}

@@ -38,15 +38,6 @@ public record NodeFact(
       boolean ready,
       boolean unschedulable,
       List<String> taints,
-      @Nullable Map<String, String> labels) {
-    this(meta, ready, unschedulable, taints, labels, null, null);
-  }
-
-  public NodeFact(
-      ObjectMeta meta,
-      boolean ready,
-      boolean unschedulable,
-      List<String> taints,
       @Nullable Map<String, String> labels,
       @Nullable String processor,
       @Nullable Map<String, Long> allocatable) {
@@ -54,7 +45,7 @@ public record NodeFact(
   }
 
   public NodeFact(ObjectMeta meta, boolean ready, boolean unschedulable, List<String> taints) {
-    this(meta, ready, unschedulable, taints, null);
+    this(meta, ready, unschedulable, taints, null, null, null, null);
   }
 
   /** Keys of its taints, without value and effect. */

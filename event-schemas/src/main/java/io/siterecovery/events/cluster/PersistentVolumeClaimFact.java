@@ -29,18 +29,7 @@ public record PersistentVolumeClaimFact(
       @Nullable String volumeName,
       String phase,
       @Nullable String digest,
-      @Nullable String stateOf,
-      @Nullable Boolean sharedFiles) {
-    this(meta, storageClass, volumeName, phase, digest, stateOf, sharedFiles, null);
-  }
-
-  public PersistentVolumeClaimFact(
-      ObjectMeta meta,
-      @Nullable String storageClass,
-      @Nullable String volumeName,
-      String phase,
-      @Nullable String digest,
       @Nullable String stateOf) {
-    this(meta, storageClass, volumeName, phase, digest, stateOf, null);
+    this(meta, storageClass, volumeName, phase, digest, stateOf, null, null);
   }
 }

@@ -40,48 +40,6 @@ public record VirtualMachineDefinition(
     @Nullable Boolean ownPreferences,
     @Nullable String managedBy) {
 
-  public VirtualMachineDefinition(
-      String digest,
-      List<Need> needs,
-      List<String> openInterfaces,
-      boolean keepsState,
-      @Nullable Boolean openFirmware,
-      @Nullable List<String> nodes,
-      @Nullable HostNeeds host,
-      @Nullable List<String> discs) {
-    this(
-        digest,
-        needs,
-        openInterfaces,
-        keepsState,
-        openFirmware,
-        nodes,
-        host,
-        discs,
-        null,
-        null,
-        null);
-  }
-
-  public VirtualMachineDefinition(
-      String digest,
-      List<Need> needs,
-      List<String> openInterfaces,
-      boolean keepsState,
-      @Nullable Boolean openFirmware,
-      @Nullable List<String> nodes) {
-    this(digest, needs, openInterfaces, keepsState, openFirmware, nodes, null, null);
-  }
-
-  public VirtualMachineDefinition(
-      String digest,
-      List<Need> needs,
-      List<String> openInterfaces,
-      boolean keepsState,
-      @Nullable Boolean openFirmware) {
-    this(digest, needs, openInterfaces, keepsState, openFirmware, null, null, null);
-  }
-
   public VirtualMachineDefinition {
     needs = List.copyOf(needs);
     openInterfaces = List.copyOf(openInterfaces);

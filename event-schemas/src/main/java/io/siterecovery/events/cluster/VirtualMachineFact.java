@@ -55,9 +55,7 @@ public record VirtualMachineFact(
       List<String> claims,
       List<String> unprotectable,
       @Nullable String printableStatus,
-      @Nullable VirtualMachineDefinition definition,
-      @Nullable String problem,
-      @Nullable String lockedBy) {
+      @Nullable VirtualMachineDefinition definition) {
     this(
         meta,
         running,
@@ -66,22 +64,10 @@ public record VirtualMachineFact(
         unprotectable,
         printableStatus,
         definition,
-        problem,
-        lockedBy,
+        null,
+        null,
         null,
         null);
-  }
-
-  public VirtualMachineFact(
-      ObjectMeta meta,
-      @Nullable Boolean running,
-      @Nullable String runStrategy,
-      List<String> claims,
-      List<String> unprotectable,
-      @Nullable String printableStatus,
-      @Nullable VirtualMachineDefinition definition) {
-    this(
-        meta, running, runStrategy, claims, unprotectable, printableStatus, definition, null, null);
   }
 
   /**

@@ -44,72 +44,8 @@ public record VirtualMachineInstanceFact(
       String phase,
       @Nullable String node,
       boolean ready,
-      @Nullable Map<String, String> macs,
-      @Nullable String firmwareUuid,
-      @Nullable List<String> addedClaims,
-      @Nullable Boolean agentConnected,
-      @Nullable Map<String, Long> amounts,
-      @Nullable String firmwareSerial,
-      @Nullable List<String> claims) {
-    this(
-        meta,
-        phase,
-        node,
-        ready,
-        macs,
-        firmwareUuid,
-        addedClaims,
-        agentConnected,
-        amounts,
-        firmwareSerial,
-        claims,
-        null);
-  }
-
-  public VirtualMachineInstanceFact(
-      ObjectMeta meta,
-      String phase,
-      @Nullable String node,
-      boolean ready,
-      @Nullable Map<String, String> macs,
-      @Nullable String firmwareUuid,
-      @Nullable List<String> addedClaims,
-      @Nullable Boolean agentConnected,
-      @Nullable Map<String, Long> amounts,
-      @Nullable String firmwareSerial) {
-    this(
-        meta,
-        phase,
-        node,
-        ready,
-        macs,
-        firmwareUuid,
-        addedClaims,
-        agentConnected,
-        amounts,
-        firmwareSerial,
-        null);
-  }
-
-  public VirtualMachineInstanceFact(
-      ObjectMeta meta,
-      String phase,
-      @Nullable String node,
-      boolean ready,
-      @Nullable Map<String, String> macs,
-      @Nullable String firmwareUuid,
-      @Nullable List<String> addedClaims,
-      @Nullable Boolean agentConnected) {
-    this(meta, phase, node, ready, macs, firmwareUuid, addedClaims, agentConnected, null, null);
-  }
-
-  public VirtualMachineInstanceFact(
-      ObjectMeta meta,
-      String phase,
-      @Nullable String node,
-      boolean ready,
       @Nullable Map<String, String> macs) {
-    this(meta, phase, node, ready, macs, null, null, null);
+    this(meta, phase, node, ready, macs, null, null, null, null, null, null, null);
   }
 
   public boolean agentAnswers() {

@@ -48,38 +48,4 @@ public record AgentBeat(
   public AgentBeat {
     versions = Map.copyOf(versions);
   }
-
-  public AgentBeat(
-      String node,
-      String incarnation,
-      long sequence,
-      boolean streamComplete,
-      Instant observedAt,
-      Map<String, String> versions,
-      @Nullable Long acknowledgedOffset,
-      @Nullable String stream,
-      @Nullable Long unparsedLines) {
-    this(
-        node,
-        incarnation,
-        sequence,
-        streamComplete,
-        observedAt,
-        versions,
-        acknowledgedOffset,
-        stream,
-        unparsedLines,
-        null,
-        null);
-  }
-
-  public AgentBeat(
-      String node,
-      String incarnation,
-      long sequence,
-      boolean streamComplete,
-      Instant observedAt,
-      Map<String, String> versions) {
-    this(node, incarnation, sequence, streamComplete, observedAt, versions, null, null, null);
-  }
 }

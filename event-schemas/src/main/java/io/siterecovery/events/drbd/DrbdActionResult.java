@@ -10,10 +10,4 @@ import java.time.Instant;
  * @param at the node's clock
  */
 public record DrbdActionResult(
-    String id, Word<DrbdAction> action, Word<ActionOutcome> outcome, String message, Instant at) {
-
-  public DrbdActionResult(
-      String id, DrbdAction action, ActionOutcome outcome, String message, Instant at) {
-    this(id, Word.of(action), Word.of(outcome), message, at);
-  }
-}
+    String id, Word<DrbdAction> action, Word<ActionOutcome> outcome, String message, Instant at) {}

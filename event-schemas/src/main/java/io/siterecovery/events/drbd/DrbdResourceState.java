@@ -250,33 +250,8 @@ public record DrbdResourceState(
         Word<ConnectionState> connection,
         Word<Role> role,
         @Nullable Long apInFlightBytes,
-        List<PeerVolume> volumes,
-        @Nullable String protocol,
-        @Nullable Boolean allowTwoPrimaries,
-        @Nullable Boolean inSync,
-        @Nullable Instant lastInSyncAt) {
-      this(
-          name,
-          nodeId,
-          connection,
-          role,
-          apInFlightBytes,
-          volumes,
-          protocol,
-          allowTwoPrimaries,
-          inSync,
-          lastInSyncAt,
-          null);
-    }
-
-    public Peer(
-        String name,
-        int nodeId,
-        Word<ConnectionState> connection,
-        Word<Role> role,
-        @Nullable Long apInFlightBytes,
         List<PeerVolume> volumes) {
-      this(name, nodeId, connection, role, apInFlightBytes, volumes, null, null, null, null);
+      this(name, nodeId, connection, role, apInFlightBytes, volumes, null, null, null, null, null);
     }
   }
 
@@ -350,38 +325,6 @@ public record DrbdResourceState(
         @Nullable Long unacked,
         @Nullable Boolean client,
         @Nullable Long resyncBytesPerSecond,
-        @Nullable Generation generation,
-        @Nullable Boolean verifyNeeded,
-        @Nullable Boolean newer) {
-      this(
-          volume,
-          replication,
-          peerDisk,
-          resyncSuspended,
-          donePercent,
-          outOfSyncBytes,
-          pending,
-          unacked,
-          client,
-          resyncBytesPerSecond,
-          generation,
-          verifyNeeded,
-          newer,
-          null,
-          null);
-    }
-
-    public PeerVolume(
-        int volume,
-        Word<ReplicationState> replication,
-        Word<DiskState> peerDisk,
-        List<String> resyncSuspended,
-        @Nullable Double donePercent,
-        @Nullable Long outOfSyncBytes,
-        @Nullable Long pending,
-        @Nullable Long unacked,
-        @Nullable Boolean client,
-        @Nullable Long resyncBytesPerSecond,
         @Nullable Generation generation) {
       this(
           volume,
@@ -396,31 +339,8 @@ public record DrbdResourceState(
           resyncBytesPerSecond,
           generation,
           null,
-          null);
-    }
-
-    public PeerVolume(
-        int volume,
-        Word<ReplicationState> replication,
-        Word<DiskState> peerDisk,
-        List<String> resyncSuspended,
-        @Nullable Double donePercent,
-        @Nullable Long outOfSyncBytes,
-        @Nullable Long pending,
-        @Nullable Long unacked,
-        @Nullable Boolean client,
-        @Nullable Long resyncBytesPerSecond) {
-      this(
-          volume,
-          replication,
-          peerDisk,
-          resyncSuspended,
-          donePercent,
-          outOfSyncBytes,
-          pending,
-          unacked,
-          client,
-          resyncBytesPerSecond,
+          null,
+          null,
           null);
     }
 
@@ -442,6 +362,11 @@ public record DrbdResourceState(
           outOfSyncBytes,
           pending,
           unacked,
+          null,
+          null,
+          null,
+          null,
+          null,
           null,
           null);
     }

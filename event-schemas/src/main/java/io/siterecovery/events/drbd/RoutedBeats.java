@@ -43,9 +43,7 @@ public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat>
         String incarnation,
         long sequence,
         boolean complete,
-        @Nullable Long acknowledgedOffset,
-        @Nullable String stream,
-        @Nullable Word<ActionSupport> actions) {
+        @Nullable Long acknowledgedOffset) {
       this(
           offset,
           appendedAt,
@@ -53,30 +51,9 @@ public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat>
           sequence,
           complete,
           acknowledgedOffset,
-          stream,
-          actions,
+          null,
+          null,
           null);
-    }
-
-    public RoutedBeat(
-        long offset,
-        Instant appendedAt,
-        String incarnation,
-        long sequence,
-        boolean complete,
-        @Nullable Long acknowledgedOffset,
-        @Nullable String stream) {
-      this(offset, appendedAt, incarnation, sequence, complete, acknowledgedOffset, stream, null);
-    }
-
-    public RoutedBeat(
-        long offset,
-        Instant appendedAt,
-        String incarnation,
-        long sequence,
-        boolean complete,
-        @Nullable Long acknowledgedOffset) {
-      this(offset, appendedAt, incarnation, sequence, complete, acknowledgedOffset, null);
     }
   }
 }

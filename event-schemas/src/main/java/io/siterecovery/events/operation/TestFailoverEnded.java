@@ -40,39 +40,6 @@ public record TestFailoverEnded(
     probes = List.copyOf(probes);
   }
 
-  public TestFailoverEnded(
-      String groupNamespace,
-      String group,
-      String test,
-      String uid,
-      String result,
-      String message,
-      Instant at,
-      @Nullable String cluster,
-      @Nullable Boolean inconclusive,
-      @Nullable Long writePauseMillis,
-      @Nullable Long recoverySeconds,
-      @Nullable Long estimateSeconds,
-      List<Part> virtualMachines,
-      List<Part> probes) {
-    this(
-        groupNamespace,
-        group,
-        test,
-        uid,
-        result,
-        message,
-        at,
-        cluster,
-        inconclusive,
-        writePauseMillis,
-        recoverySeconds,
-        estimateSeconds,
-        virtualMachines,
-        probes,
-        null);
-  }
-
   /**
    * The result of a test VM or a probe.
    *

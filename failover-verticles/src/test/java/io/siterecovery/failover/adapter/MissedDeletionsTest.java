@@ -30,7 +30,7 @@ import io.siterecovery.failover.status.ZoneEffects;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ProtectionGroupSpec;
-import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionGroupStatusBuilder;
 import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.KubernetesFailure;
 import io.vertx.core.Future;
@@ -76,9 +76,7 @@ class MissedDeletionsTest {
   @Test
   void a_change_of_a_group() {
     var spec = new ProtectionGroupSpec(List.of(), "running", null, null, null, null);
-    var status =
-        new ProtectionGroupStatus(
-            null, null, null, null, null, null, null, null, null, null, null, null, null);
+    var status = ProtectionGroupStatusBuilder.builder().build();
     forgets(
         new FactKey("west", PROTECTION_GROUP.qualified(), "shop", "web"),
         RESOURCE,

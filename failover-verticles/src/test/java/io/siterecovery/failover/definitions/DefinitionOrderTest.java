@@ -163,13 +163,20 @@ class DefinitionOrderTest {
                 need(ResourceKind.PERSISTENT_VOLUME_CLAIM, "base")),
             List.of(),
             false,
-            true);
+            true,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null);
     return new Member(
         name,
         Optional.of(
             new VirtualMachineFact(META, true, null, List.of(disk), List.of(), null, definition)),
         Optional.of(
-            new VirtualMachineInstanceFact(META, "Running", "n", true, null, firmware, null, null)),
+            new VirtualMachineInstanceFact(
+                META, "Running", "n", true, null, firmware, null, null, null, null, null, null)),
         List.of(),
         List.of(
             new Disk(

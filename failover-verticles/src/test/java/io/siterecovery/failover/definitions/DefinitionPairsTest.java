@@ -73,7 +73,8 @@ class DefinitionPairsTest {
             List.of("disk"),
             List.of(),
             null,
-            new VirtualMachineDefinition("d", List.of(), List.of(), false, null)));
+            new VirtualMachineDefinition(
+                "d", List.of(), List.of(), false, null, null, null, null, null, null, null)));
     claim("east", "disk", "pv-1", "Bound", null);
     claim("east", "persistent-state-for-vm-x7k2p", "pv-2", "Bound", "vm");
   }
@@ -151,7 +152,9 @@ class DefinitionPairsTest {
       var meta =
           new ObjectMeta(
               "u", "1", 1, Instant.EPOCH, null, Map.of("siterecovery.trilio.io/adopt", adopt));
-      var other = new VirtualMachineDefinition("other", List.of(), List.of(), false, null);
+      var other =
+          new VirtualMachineDefinition(
+              "other", List.of(), List.of(), false, null, null, null, null, null, null, null);
       put(
           "west",
           ResourceKind.VIRTUAL_MACHINE,

@@ -210,7 +210,9 @@ class ForeignReferencesTest {
   }
 
   private void vm(List<String> disks, Need... needs) {
-    var definition = new VirtualMachineDefinition("d", List.of(needs), List.of(), false, null);
+    var definition =
+        new VirtualMachineDefinition(
+            "d", List.of(needs), List.of(), false, null, null, null, null, null, null, null);
     put(
         "east",
         ResourceKind.VIRTUAL_MACHINE,

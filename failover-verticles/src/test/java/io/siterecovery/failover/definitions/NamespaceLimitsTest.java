@@ -82,7 +82,7 @@ class NamespaceLimitsTest {
               List.of(),
               null,
               new VirtualMachineDefinition(
-                  "d", List.of(), List.of(), false, null, null, needs, null)));
+                  "d", List.of(), List.of(), false, null, null, needs, null, null, null, null)));
     }
   }
 

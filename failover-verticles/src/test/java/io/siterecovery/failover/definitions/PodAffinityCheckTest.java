@@ -120,7 +120,7 @@ class PodAffinityCheckTest {
             List.of(),
             null,
             new VirtualMachineDefinition(
-                "d", List.of(), List.of(), false, null, null, needs, null)));
+                "d", List.of(), List.of(), false, null, null, needs, null, null, null, null)));
   }
 
   private static void pod(InMemoryCluster cluster, String name, String vm) {

@@ -232,7 +232,17 @@ class ChosenNodesTest {
   private ObservedRequest vm(String name, HostNeeds needs, String affinity, String... selectors) {
     var definition =
         new VirtualMachineDefinition(
-            "d", List.of(), List.of(), false, null, List.of(selectors), needs, null);
+            "d",
+            List.of(),
+            List.of(),
+            false,
+            null,
+            List.of(selectors),
+            needs,
+            null,
+            null,
+            null,
+            null);
     definitions.put(name, definition);
     put(
         "east",

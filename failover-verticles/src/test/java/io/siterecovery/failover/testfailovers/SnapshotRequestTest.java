@@ -21,6 +21,7 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
+import io.siterecovery.model.TestFailoverStatusBuilder;
 import io.siterecovery.platform.ServiceAnswer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,20 +36,18 @@ class SnapshotRequestTest {
 
   private static final Instant NOW = Instant.parse("2026-05-01T03:00:00Z");
   private static final TestFailoverStatus STATUS =
-      new TestFailoverStatus(
-          "CreatingSnapshots",
-          null,
-          null,
-          NOW,
-          null,
-          null,
-          "west",
-          new WritePause("us", NOW, null, null),
-          "tf-1",
-          List.of(
-              new Disk("root", "disk-a", 0, "w1", "tf-1-0"),
-              new Disk("data", "disk-b", 0, "w1", "tf-1-1")),
-          List.of());
+      TestFailoverStatusBuilder.builder()
+          .phase("CreatingSnapshots")
+          .startedAt(NOW)
+          .cluster("west")
+          .writePause(new WritePause("us", NOW, null, null))
+          .snapshot("tf-1")
+          .disks(
+              List.of(
+                  new Disk("root", "disk-a", 0, "w1", "tf-1-0"),
+                  new Disk("data", "disk-b", 0, "w1", "tf-1-1")))
+          .virtualMachines(List.of())
+          .build();
 
   private final TenantView view = new TenantView(_ -> {});
   private final InMemoryCluster quorum = new InMemoryCluster("quorum");

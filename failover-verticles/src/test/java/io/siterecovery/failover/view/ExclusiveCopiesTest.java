@@ -44,7 +44,8 @@ class ExclusiveCopiesTest {
     TenantView view = new TenantView(_ -> {});
     view.apply(new FactKey("two", ResourceKind.PERSISTENT_VOLUME.qualified(), "", "pv"), atStandby);
     var pvc =
-        new PersistentVolumeClaimFact(meta(Map.of(), null), "geo", "pv", "Bound", null, null, null);
+        new PersistentVolumeClaimFact(
+            meta(Map.of(), null), "geo", "pv", "Bound", null, null, null, null);
     var original = volume(Map.of(ApiGroups.RECLAIM_POLICY, "Delete"), null);
     Disk disk =
         new Disk(

@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -128,7 +129,12 @@ class LimitsTest {
   private void defines(GroupId group, String... vms) {
     List<ProtectionGroupSpec.Member> members =
         Stream.of(vms)
-            .map(vm -> new ProtectionGroupSpec.Member(vm, null, null, null, null, 600))
+            .map(
+                vm ->
+                    ProtectionGroupSpecMemberBuilder.builder()
+                        .name(vm)
+                        .startTimeoutSeconds(600)
+                        .build())
             .toList();
     put(
         SOURCE.name(),

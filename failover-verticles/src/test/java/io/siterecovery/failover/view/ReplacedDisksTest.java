@@ -76,7 +76,7 @@ class ReplacedDisksTest {
             "root",
             Optional.of(
                 new PersistentVolumeClaimFact(
-                    META, "linstor", "new", "Bound", null, stateOf, null)),
+                    META, "linstor", "new", "Bound", null, stateOf, null, null)),
             Optional.of(current),
             Optional.empty(),
             Map.of(),

@@ -254,7 +254,7 @@ class ReplicationsTest {
   @Test
   void a_pvc_that_is_bound_to_a_local_volume_is_not_called_unbound() {
     PersistentVolumeClaimFact bound =
-        new PersistentVolumeClaimFact(META, "local", "local-db", "Bound", null, null, null);
+        new PersistentVolumeClaimFact(META, "local", "local-db", "Bound", null, null, null, null);
     Site source = site(SOURCE, Optional.of(bound), Optional.empty());
 
     assertThat(replication(source).volumes())
@@ -274,6 +274,11 @@ class ReplicationsTest {
             0L,
             0L,
             true,
+            null,
+            null,
+            null,
+            null,
+            null,
             null);
     return new Peer(
         "far", 3, Word.of(ConnectionState.CONNECTING), Word.of(Role.UNKNOWN), 0L, List.of(none));

@@ -28,7 +28,7 @@ import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.SiteHealth;
 import io.siterecovery.failover.core.status.ZoneReport;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ProtectionZoneStatus;
+import io.siterecovery.model.ProtectionZoneStatusBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +85,8 @@ class SiteLivenessTest {
         TARGET.name(), "n3", RESOURCE, new RoutedDrbdState(TARGET.name(), "site2", 2, NOW, old));
     Instant now = NOW.plusSeconds(30);
     RoutedBeat alive = new RoutedBeat(1, now, "run-1", 1, true, null);
-    RoutedBeat unloaded = new RoutedBeat(1, now, "run-2", 0, false, null, NO_KERNEL_MODULE);
+    RoutedBeat unloaded =
+        new RoutedBeat(1, now, "run-2", 0, false, null, NO_KERNEL_MODULE, null, null);
     view.applyHeartbeats(
         new RoutedBeats(TARGET.name(), "site", Map.of("n2", alive, "n3", unloaded)));
     assertThat(diagnosed(SOURCE, now).health()).isEqualTo(SiteHealth.SITE_DOWN);
@@ -99,8 +100,9 @@ class SiteLivenessTest {
   void a_site_where_no_node_has_drbd_9_is_not_healthy_even_without_disks() {
     reachable(SOURCE.name(), true);
     reachable(TARGET.name(), true);
-    RoutedBeat missing = new RoutedBeat(1, NOW, "run-1", 0, false, null, NO_KERNEL_MODULE);
-    RoutedBeat old = new RoutedBeat(1, NOW, "run-1", 0, false, null, OLD_KERNEL_MODULE);
+    RoutedBeat missing =
+        new RoutedBeat(1, NOW, "run-1", 0, false, null, NO_KERNEL_MODULE, null, null);
+    RoutedBeat old = new RoutedBeat(1, NOW, "run-1", 0, false, null, OLD_KERNEL_MODULE, null, null);
     view.applyHeartbeats(new RoutedBeats(TARGET.name(), "site", Map.of("n2", missing, "n3", old)));
     assertThat(diagnosed(TARGET, NOW).health()).isEqualTo(SiteHealth.NO_DRBD);
     assertThat(diagnosed(TARGET, NOW).described())
@@ -121,7 +123,7 @@ class SiteLivenessTest {
     view.applyHeartbeats(new RoutedBeats(TARGET.name(), "site", Map.of("n2", old)));
     var status =
         ZoneReport.of(
-            new ProtectionZoneStatus(1L, null, null, null, null, null),
+            ProtectionZoneStatusBuilder.builder().observedGeneration(1L).build(),
             Map.of(TARGET, Optional.of(diagnosed(TARGET, NOW))),
             1,
             NOW);
@@ -136,7 +138,15 @@ class SiteLivenessTest {
     reachable(TARGET.name(), true);
     RoutedBeat apart =
         new RoutedBeat(
-            1, NOW, "run-1", 1, true, null, "Following", Word.of(ActionSupport.OTHER_NETWORK));
+            1,
+            NOW,
+            "run-1",
+            1,
+            true,
+            null,
+            "Following",
+            Word.of(ActionSupport.OTHER_NETWORK),
+            null);
     view.applyHeartbeats(new RoutedBeats(TARGET.name(), "site", Map.of("n2", apart)));
     assertThat(diagnosed(TARGET, NOW).warnings())
         .singleElement()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverStatus;
+import io.siterecovery.model.FailoverStatusBuilder;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,22 +28,7 @@ class OutcomeTest {
             .map(type -> new Condition(type, "True", "R", "", null, null))
             .toList();
     FailoverStatus status =
-        new FailoverStatus(
-            null,
-            null,
-            null,
-            state,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            conditions);
+        FailoverStatusBuilder.builder().state(state).conditions(conditions).build();
     assertThat(Outcome.of(status).code()).isEqualTo(code);
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.model.TestFailoverStatus.Machine;
+import io.siterecovery.model.TestFailoverStatusMachineBuilder;
 import io.siterecovery.pgctl.output.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -36,7 +37,8 @@ class TestCommandTest {
   void vms_are_listed_with_their_warnings_unless_none_was_started() {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(printed, true, UTF_8);
-    Machine waiting = new Machine("web", "Waiting", null, null, null, null);
+    Machine waiting =
+        TestFailoverStatusMachineBuilder.builder().name("web").state("Waiting").build();
     TestCommand.machines(Terminal.plain(out, out), List.of(waiting));
     assertThat(printed.toString(UTF_8)).isEmpty();
 

@@ -137,7 +137,7 @@ class TlsTest {
     return new Kubeconfig(
         URI.create("https://" + host + ":" + port),
         trusted.certificatePem(),
-        new ClientCertificate(user.certificatePem(), SecretText.of(user.keyPem())),
+        new ClientCertificate(user.certificatePem(), SecretText.of(user.keyPem()), null),
         name);
   }
 }

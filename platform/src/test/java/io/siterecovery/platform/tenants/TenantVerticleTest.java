@@ -12,6 +12,7 @@ import io.siterecovery.platform.EventWriter;
 import io.siterecovery.platform.Granted;
 import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.KubernetesCluster;
+import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.ServiceModule;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.TenantContext;
@@ -158,7 +159,8 @@ class TenantVerticleTest {
           new Silent(),
           new SimpleMeterRegistry(),
           null,
-          Clock.systemUTC());
+          Clock.systemUTC(),
+          ServiceClient.Factory.NONE);
     }
 
     @Override

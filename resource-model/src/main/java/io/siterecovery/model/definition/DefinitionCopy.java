@@ -50,12 +50,7 @@ public final class DefinitionCopy {
     public static final Adaptation NONE = new Adaptation(Map.of(), Map.of());
 
     public Adaptation(Map<String, String> storageClasses, Map<String, String> macs) {
-      this(storageClasses, macs, Optional.empty());
-    }
-
-    public Adaptation(
-        Map<String, String> storageClasses, Map<String, String> macs, Optional<String> firmware) {
-      this(storageClasses, macs, firmware, Optional.empty(), Set.of());
+      this(storageClasses, macs, Optional.empty(), Optional.empty(), Set.of());
     }
 
     public Adaptation {

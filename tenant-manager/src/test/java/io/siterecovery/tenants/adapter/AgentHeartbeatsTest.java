@@ -35,7 +35,8 @@ class AgentHeartbeatsTest {
   void the_state_of_the_stream_overrules_the_last_version(String stream, String drbd) {
     Map<String, String> versions = Map.of("drbd-kernel", "9.3.3");
     AgentBeat heartbeat =
-        new AgentBeat("n1", "run", 0, false, Instant.EPOCH, versions, null, stream, null);
+        new AgentBeat(
+            "n1", "run", 0, false, Instant.EPOCH, versions, null, stream, null, null, null);
     EventReader reader =
         (topic, _, handler) -> {
           handler.handle(new ReceivedEvent(topic, "n1", 0, Instant.EPOCH, heartbeat, Map.of(), 0));

@@ -46,7 +46,7 @@ class CredentialReaderTest {
       assertThat(life).as(token).isEqualTo(CredentialLifetime.UNKNOWN);
       assertThat(life.finding(SiteRole.DR, NOW).message()).isEqualTo("no known expiry");
     }
-    Credential broken = new Credential.ClientCertificate("no certificate", SecretText.of(""));
+    Credential broken = new Credential.ClientCertificate("no certificate", SecretText.of(""), null);
     assertThat(CredentialReader.lifetime(broken)).isEqualTo(CredentialLifetime.UNKNOWN);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.siterecovery.model.ProtectionZoneStatus;
+import io.siterecovery.model.ProtectionZoneStatusBuilder;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.tenants.core.ZoneProgress.Observed;
@@ -170,7 +171,7 @@ class DeploymentTest {
 
   @Test
   void the_same_observation_again_changes_nothing() {
-    ProtectionZoneStatus none = new ProtectionZoneStatus(null, null, null, null, null, null);
+    ProtectionZoneStatus none = ProtectionZoneStatusBuilder.builder().build();
     List<Observed> observed = List.of(new Observed("Provisioned", true, "Made", "it is there"));
     ProtectionZoneStatus first = ZoneProgress.with(none, "Observing", observed, 1, NOW);
     assertThat(ZoneProgress.with(first, "Observing", observed, 1, NOW.plusSeconds(60)))
@@ -179,17 +180,23 @@ class DeploymentTest {
 
   @Test
   void an_active_deployment_stays_active() {
-    ProtectionZoneStatus active = new ProtectionZoneStatus(1L, "Active", null, null, null, null);
+    ProtectionZoneStatus active =
+        ProtectionZoneStatusBuilder.builder().observedGeneration(1L).phase("Active").build();
     assertThat(ZoneProgress.phase(active, false)).isEqualTo("Active");
     assertThat(
             ZoneProgress.phase(
-                new ProtectionZoneStatus(1L, "Observing", null, null, null, null), false))
+                ProtectionZoneStatusBuilder.builder()
+                    .observedGeneration(1L)
+                    .phase("Observing")
+                    .build(),
+                false))
         .isEqualTo("Observing");
   }
 
   @Test
   void an_active_zone_with_a_refused_request_is_not_settled() {
-    ProtectionZoneStatus active = new ProtectionZoneStatus(1L, "Active", null, null, null, null);
+    ProtectionZoneStatus active =
+        ProtectionZoneStatusBuilder.builder().observedGeneration(1L).phase("Active").build();
     assertThat(ZoneProgress.isSettled(active)).isTrue();
     List<Observed> refused = List.of(new Observed("PreflightPassed", false, "Findings", "taken"));
     assertThat(ZoneProgress.isSettled(ZoneProgress.with(active, "Active", refused, 1, NOW)))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.siterecovery.events.EventHeaders;
 import io.siterecovery.events.EventType;
+import io.siterecovery.events.KafkaLogin;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.model.SecretText;
@@ -110,23 +111,6 @@ class KafkaEventsIT {
     get(publish("later", 1));
     soon().until(() -> second.size() == 703);
     assertThat(first).hasSize(702);
-  }
-
-  @Test
-  @SuppressWarnings("deprecation")
-  void the_deprecated_calls_of_released_modules_go_through_the_broker() throws Exception {
-    List<String> received = new CopyOnWriteArrayList<>();
-    Subscription subscription =
-        events
-            .reader()
-            .subscribeAhead(TOPIC, "prod", event -> received.add(event.key() + event.offset()));
-    get(subscription.caughtUp());
-
-    assertThat(events.writer().tell(TOPIC, "told", fact(0), Instant.EPOCH)).isFalse();
-    get(publish("k", 1));
-
-    soon().until(() -> subscription.position() == 1);
-    assertThat(received).containsExactly("k0");
   }
 
   @Test
@@ -369,7 +353,9 @@ class KafkaEventsIT {
         user,
         SecretText.of("secret"),
         null,
-        Duration.ofSeconds(60));
+        Duration.ofSeconds(60),
+        KafkaLogin.USUAL_MECHANISM,
+        null);
   }
 
   private KafkaProducer<String, String> stranger() {

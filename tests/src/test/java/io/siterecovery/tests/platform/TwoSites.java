@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.siterecovery.events.KafkaLogin;
 import io.siterecovery.events.Topics;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.SecretText;
@@ -259,7 +260,9 @@ final class TwoSites {
         "platform",
         SecretText.of("secret"),
         null,
-        Duration.ofSeconds(60));
+        Duration.ofSeconds(60),
+        KafkaLogin.USUAL_MECHANISM,
+        null);
   }
 
   private KubernetesApiServer server(String name) {

@@ -24,8 +24,7 @@ class ReleasedSurfacesTest {
     METRICS,
     SETTINGS,
     COMMANDS,
-    PGCTL,
-    JAVA;
+    PGCTL;
 
     Surface present() throws IOException {
       FileSurfaces files = new FileSurfaces(ROOT);
@@ -36,7 +35,6 @@ class ReleasedSurfacesTest {
         case SETTINGS -> files.settings();
         case COMMANDS -> files.commands();
         case PGCTL -> PgctlSurface.present();
-        case JAVA -> JavaSurface.present();
       };
     }
 
@@ -63,9 +61,7 @@ class ReleasedSurfacesTest {
         .isEmpty();
     // Only after the assertion above has passed, so that a break is never overwritten.
     if (Boolean.getBoolean("released.write")) {
-      if (surface == Public.JAVA) {
-        present.dropNewConstructors(surface.released());
-      } else if (surface == Public.COMMANDS) {
+      if (surface == Public.COMMANDS) {
         present.dropNewTestOptions(surface.released());
       }
       Files.createDirectories(RELEASED);

@@ -47,17 +47,6 @@ final class Surface {
     return subjects.computeIfAbsent(subject, _ -> new TreeSet<>());
   }
 
-  /** Drops the constructors of records that the last release did not promise. */
-  void dropNewConstructors(Surface released) {
-    subjects.forEach(
-        (subject, lines) -> {
-          Set<String> promised = released.subjects.getOrDefault(subject, Set.of());
-          if (lines.contains("record")) {
-            lines.removeIf(line -> line.startsWith("new(") && !promised.contains(line));
-          }
-        });
-  }
-
   /** Drops the subcommands and options of test tools that the last release did not promise. */
   void dropNewTestOptions(Surface released) {
     subjects.keySet().removeIf(subject -> isOfTestTool(subject) && !released.has(subject));

@@ -96,15 +96,6 @@ class SurfaceTest {
   }
 
   @Test
-  void a_release_promises_no_new_constructor_of_a_record() {
-    Surface present = Surface.read("Spec\n  int size()\n  new()\n  new(int)\n  record\n");
-
-    present.dropNewConstructors(Surface.read("Spec\n  new()\n  record\n"));
-
-    assertThat(present.write()).isEqualTo("Spec\n  int size()\n  new()\n  record\n");
-  }
-
-  @Test
   void a_release_promises_no_new_option_of_a_test_tool() {
     Surface present = Surface.read("pgctl --new\nsimulate --new\nsimulate --seed\n");
 

@@ -11,6 +11,7 @@ import io.siterecovery.failover.core.status.Outage;
 import io.siterecovery.failover.core.status.SiteHealth;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,15 @@ class OutageRefusalsTest {
             Map.of(SITE, Optional.of(site)),
             Taints.NONE,
             FailoverTimeouts.DEFAULT);
-    FailoverSpec spec = new FailoverSpec("shop", null, "dr", "planned", false, null, dryRun, false);
+    FailoverSpec spec =
+        FailoverSpecBuilder.builder()
+            .protectionGroup("shop")
+            .targetCluster("dr")
+            .failoverType("planned")
+            .force(false)
+            .dryRun(dryRun)
+            .cancel(false)
+            .build();
     FailoverRequest request =
         new FailoverRequest("uid", "name", "quorum/dr-prod", "name", NOW, spec, false);
     Pending pending = new Pending(preflight.endsWith("Late") ? NOW.minusSeconds(1) : NOW);

@@ -30,7 +30,7 @@ import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.core.taint.Taints.Check;
-import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -119,8 +119,15 @@ abstract class PreflightScene {
         accepted().origin(),
         accepted().originName(),
         requestedAt,
-        new FailoverSpec(
-            GROUP.name(), null, wanted.name(), type, force, null, dryRun, cancel, partial),
+        FailoverSpecBuilder.builder()
+            .protectionGroup(GROUP.name())
+            .targetCluster(wanted.name())
+            .failoverType(type)
+            .force(force)
+            .dryRun(dryRun)
+            .cancel(cancel)
+            .partial(partial)
+            .build(),
         restored);
   }
 

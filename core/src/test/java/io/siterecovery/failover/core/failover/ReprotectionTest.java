@@ -34,6 +34,7 @@ import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -277,17 +278,12 @@ class ReprotectionTest {
 
   private FailoverRequest request() {
     FailoverSpec spec =
-        new FailoverSpec(
-            GROUP.name(),
-            null,
-            kept.name(),
-            null,
-            null,
-            null,
-            dryRun,
-            null,
-            null,
-            new FailoverSpec.Reprotect(approved));
+        FailoverSpecBuilder.builder()
+            .protectionGroup(GROUP.name())
+            .targetCluster(kept.name())
+            .dryRun(dryRun)
+            .reprotect(new FailoverSpec.Reprotect(approved))
+            .build();
     return new FailoverRequest("uid-1", "repair", "cluster2/production", "repair", NOW, spec);
   }
 

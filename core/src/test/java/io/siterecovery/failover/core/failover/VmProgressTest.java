@@ -25,6 +25,7 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
+import io.siterecovery.model.FailoverStatusMemberProgressBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -94,7 +95,12 @@ class VmProgressTest {
             progress(new Closing(accepted, LATER), new StoppingVms(accepted, LATER), 0, List.of()))
         .containsExactly(
             at(SOURCE.name(), "db", "Running", null),
-            new MemberProgress("web", TARGET.name(), "LeftBehind", null, "why"));
+            FailoverStatusMemberProgressBuilder.builder()
+                .name("web")
+                .cluster(TARGET.name())
+                .state("LeftBehind")
+                .reason("why")
+                .build());
   }
 
   @Test
@@ -143,7 +149,12 @@ class VmProgressTest {
 
   private static MemberProgress at(
       String cluster, String vm, String state, @Nullable Double seconds) {
-    return new MemberProgress(vm, cluster, state, seconds);
+    return FailoverStatusMemberProgressBuilder.builder()
+        .name(vm)
+        .cluster(cluster)
+        .state(state)
+        .seconds(seconds)
+        .build();
   }
 
   private static Side side(Vm... vms) {

@@ -21,7 +21,10 @@ class AttachCheckTest {
           true,
           false,
           List.of("node-role.kubernetes.io/control-plane:NoSchedule"),
-          Sites.RUNS_VMS);
+          Sites.RUNS_VMS,
+          null,
+          null,
+          null);
   private static final Nodes NODES =
       Sites.nodes(Map.of("a", Sites.node(8), "b", Sites.node(8), "master", CONTROL_PLANE));
 

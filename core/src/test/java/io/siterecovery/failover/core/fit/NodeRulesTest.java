@@ -49,7 +49,7 @@ class NodeRulesTest {
   void a_taint_keeps_out_what_does_not_tolerate_it(
       String taint, @Nullable String toleration, Obstacle.@Nullable Cause cause) {
     var needs = new HostNeeds(null, toleration == null ? null : List.of(toleration), null);
-    var node = new NodeFact(META, true, false, List.of(taint), RUNS_VMS);
+    var node = new NodeFact(META, true, false, List.of(taint), RUNS_VMS, null, null, null);
     assertThat(
             StartCheck.alone(nodes(Map.of("n", node)), vm("db", needs))
                 .map(Obstacle::cause)
@@ -70,9 +70,17 @@ class NodeRulesTest {
 
   @Test
   void only_nodes_with_a_working_virt_handler_count() {
-    var storage = new NodeFact(META, true, false, List.of(), Map.of("zone", "a"));
+    var storage = new NodeFact(META, true, false, List.of(), Map.of("zone", "a"), null, null, null);
     var stalled =
-        new NodeFact(META, true, false, List.of(), Map.of("kubevirt.io/schedulable", "false"));
+        new NodeFact(
+            META,
+            true,
+            false,
+            List.of(),
+            Map.of("kubevirt.io/schedulable", "false"),
+            null,
+            null,
+            null);
     assertThat(why(ANY, Map.of("a", storage)))
         .isEqualTo(
             "REQUIREMENTS db: requires a node with virt-handler (label kubevirt.io/schedulable)");

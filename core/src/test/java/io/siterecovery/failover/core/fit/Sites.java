@@ -33,11 +33,11 @@ public final class Sites {
   }
 
   public static NodeFact cordoned() {
-    return new NodeFact(META, true, true, List.of(), RUNS_VMS);
+    return new NodeFact(META, true, true, List.of(), RUNS_VMS, null, null, null);
   }
 
   public static NodeFact notReady() {
-    return new NodeFact(META, false, false, List.of(), RUNS_VMS);
+    return new NodeFact(META, false, false, List.of(), RUNS_VMS, null, null, null);
   }
 
   public static Demand vm(String name, long gibibytes) {
@@ -54,7 +54,7 @@ public final class Sites {
 
   public static VirtualMachineDefinition definition(HostNeeds needs, String... selectors) {
     return new VirtualMachineDefinition(
-        "d", List.of(), List.of(), false, null, List.of(selectors), needs, null);
+        "d", List.of(), List.of(), false, null, List.of(selectors), needs, null, null, null, null);
   }
 
   /** Each obstacle as {@code CAUSE vm: detail}. */

@@ -172,7 +172,7 @@ class StartCheckTest {
       if (!name.isEmpty()) {
         labels.put("host", name);
       }
-      all.put("node-" + name, new NodeFact(META, true, false, List.of(), labels));
+      all.put("node-" + name, new NodeFact(META, true, false, List.of(), labels, null, null, null));
     }
     return nodes(all);
   }

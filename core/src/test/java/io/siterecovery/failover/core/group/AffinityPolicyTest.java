@@ -231,7 +231,7 @@ class AffinityPolicyTest extends GroupScene {
   }
 
   private static LauncherPodFact launcher(String phase) {
-    return new LauncherPodFact(meta(phase, Map.of()), "vm", phase, "a1");
+    return new LauncherPodFact(meta(phase, Map.of()), "vm", phase, "a1", null);
   }
 
   private static VirtualMachineDefinition preferring(Map<String, Integer> nodes, boolean own) {

@@ -81,7 +81,7 @@ class DryRunCautionsTest extends GroupScene {
         .name(name)
         .cluster("cluster2")
         .state("Stopped")
-        .forecast(new Forecast(outcome, "cluster1", null, null))
+        .forecast(new Forecast(outcome, "cluster1", null, null, null))
         .build();
   }
 }

@@ -20,7 +20,7 @@ import io.siterecovery.failover.core.proof.LostSource;
 import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.SiteHealth;
 import io.siterecovery.failover.core.taint.Taints;
-import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.FailoverStatus.Forecast;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import java.time.Instant;
@@ -43,7 +43,7 @@ class DryRunForecastTest extends GroupScene {
 
   @Test
   void a_vm_whose_disk_keeps_its_quorum_is_ready() {
-    assertThat(first()).isEqualTo(new Forecast(Forecast.READY, "cluster1", null, null));
+    assertThat(first()).isEqualTo(new Forecast(Forecast.READY, "cluster1", null, null, null));
   }
 
   @Test
@@ -143,8 +143,14 @@ class DryRunForecastTest extends GroupScene {
             "cluster2/ns",
             "check",
             NOW,
-            new FailoverSpec(
-                GROUP.name(), null, TARGET.name(), "emergency", false, null, true, false));
+            FailoverSpecBuilder.builder()
+                .protectionGroup(GROUP.name())
+                .targetCluster(TARGET.name())
+                .failoverType("emergency")
+                .force(false)
+                .dryRun(true)
+                .cancel(false)
+                .build());
     return DryRunForecast.of(
             request, observed, Preflight.evaluate(new Pending(since), request, observed), group)
         .orElseThrow();

@@ -33,7 +33,7 @@ import io.siterecovery.failover.core.proof.Situation;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.taint.Taints;
-import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,7 +119,14 @@ class DryRunWarningsTest {
         accepted().origin(),
         accepted().originName(),
         NOW,
-        new FailoverSpec(GROUP.name(), null, TARGET.name(), type, force, null, true, false));
+        FailoverSpecBuilder.builder()
+            .protectionGroup(GROUP.name())
+            .targetCluster(TARGET.name())
+            .failoverType(type)
+            .force(force)
+            .dryRun(true)
+            .cancel(false)
+            .build());
   }
 
   private static Side side(Power power) {

@@ -31,8 +31,11 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupSpecBuilder;
+import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
+import io.siterecovery.model.ProtectionGroupStatusBuilder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -49,8 +52,7 @@ import org.junit.jupiter.api.Test;
 class GroupBootOrderTest {
 
   private static final ProtectionGroupStatus NO_STATUS =
-      new ProtectionGroupStatus(
-          null, null, null, null, null, null, null, null, null, null, null, null, null);
+      ProtectionGroupStatusBuilder.builder().build();
   private static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
   private static final Ownership CLOSED =
       AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
@@ -252,19 +254,20 @@ class GroupBootOrderTest {
 
   private GroupObservation observe() {
     ProtectionGroupSpec spec =
-        new ProtectionGroupSpec(
-            List.of(
-                new ProtectionGroupSpec.Member("db", null, 1, null, dbReadiness, 600),
-                new ProtectionGroupSpec.Member("app", null, null, appDependsOn),
-                new ProtectionGroupSpec.Member("web", null, 3, List.of("app"))),
-            desired,
-            null,
-            null,
-            null,
-            null,
-            vmPower,
-            null,
-            null);
+        ProtectionGroupSpecBuilder.builder()
+            .virtualMachines(
+                List.of(
+                    ProtectionGroupSpecMemberBuilder.builder()
+                        .name("db")
+                        .bootGroup(1)
+                        .readiness(dbReadiness)
+                        .startTimeoutSeconds(600)
+                        .build(),
+                    new ProtectionGroupSpec.Member("app", null, null, appDependsOn),
+                    new ProtectionGroupSpec.Member("web", null, 3, List.of("app"))))
+            .desiredState(desired)
+            .vmPower(vmPower)
+            .build();
     return new GroupObservation(
         NOW,
         "prod",
@@ -317,7 +320,18 @@ class GroupBootOrderTest {
         runs
             ? Optional.of(
                 new VirtualMachineInstanceFact(
-                    meta(Map.of()), "Running", "n1", ready, null, null, null, agent))
+                    meta(Map.of()),
+                    "Running",
+                    "n1",
+                    ready,
+                    null,
+                    null,
+                    null,
+                    agent,
+                    null,
+                    null,
+                    null,
+                    null))
             : Optional.empty(),
         List.of(),
         List.of(),

@@ -63,7 +63,7 @@ class GroupReportTest extends GroupScene {
     target.status =
         stored("{\"pastDataAtRisk\": [{\"at\": \"%s\", \"bytes\": 8192}]}".formatted(before));
     assertThat(statuses().getLast().status().pastDataAtRisk())
-        .containsExactly(new RiskStatus(before, 8192), new RiskStatus(NOW, 0));
+        .containsExactly(new RiskStatus(before, 8192, null), new RiskStatus(NOW, 0, null));
   }
 
   private static ProtectionGroupStatus stored(String status) throws Exception {

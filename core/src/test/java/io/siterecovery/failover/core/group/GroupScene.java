@@ -61,6 +61,7 @@ import io.siterecovery.model.ProtectionGroupSpecBuilder;
 import io.siterecovery.model.ProtectionGroupSpecMemberBuilder;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
+import io.siterecovery.model.ProtectionGroupStatusBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -78,9 +79,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class GroupScene {
 
-  static final ProtectionGroupStatus NO_STATUS =
-      new ProtectionGroupStatus(
-          null, null, null, null, null, null, null, null, null, null, null, null, null);
+  static final ProtectionGroupStatus NO_STATUS = ProtectionGroupStatusBuilder.builder().build();
   static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
   static final Ownership CLOSED =
       AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
@@ -190,20 +189,19 @@ public abstract class GroupScene {
 
   ProtectionGroupSpec spec(String desiredState) {
     return ProtectionGroupSpecBuilder.builder(
-            new ProtectionGroupSpec(
-                List.of(
-                    ProtectionGroupSpecMemberBuilder.builder()
-                        .name("vm")
-                        .stopOnJoin(stopOnJoin)
-                        .build()),
-                desiredState,
-                null,
-                paused,
-                null,
-                null,
-                vmPower,
-                schedule,
-                shutdown))
+            ProtectionGroupSpecBuilder.builder()
+                .virtualMachines(
+                    List.of(
+                        ProtectionGroupSpecMemberBuilder.builder()
+                            .name("vm")
+                            .stopOnJoin(stopOnJoin)
+                            .build()))
+                .desiredState(desiredState)
+                .paused(paused)
+                .vmPower(vmPower)
+                .testSchedule(schedule)
+                .shutdown(shutdown)
+                .build())
         .snapshots(snapshotSchedule)
         .build();
   }

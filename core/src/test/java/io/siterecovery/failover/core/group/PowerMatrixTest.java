@@ -237,7 +237,18 @@ class PowerMatrixTest extends GroupScene {
           runs
               ? Optional.of(
                   new VirtualMachineInstanceFact(
-                      meta(Map.of()), "Running", "n1", true, null, null, null, null))
+                      meta(Map.of()),
+                      "Running",
+                      "n1",
+                      true,
+                      null,
+                      null,
+                      null,
+                      null,
+                      null,
+                      null,
+                      null,
+                      null))
               : Optional.empty(),
           List.of(),
           List.of(),

@@ -159,7 +159,8 @@ class SiteLossOutlookTest extends GroupScene {
             cluster2). Data loss: unknown
             Next: add a replica on a node of cluster2: linstor resource create <node> \
             pvc-1 --storage-pool <pool>""");
-    assertThat(risk(layout, new DataAtRisk(0, null))).isEqualTo(new DataAtRisk(0, null, true));
+    assertThat(risk(layout, new DataAtRisk(0, null, null, null)))
+        .isEqualTo(new DataAtRisk(0, null, true));
   }
 
   @Test
@@ -187,14 +188,14 @@ class SiteLossOutlookTest extends GroupScene {
     Layout layout = new Layout("a1 b1 b2:tb").cut();
     layout.withoutQuorum.add("a1");
     assertThat(ready(layout).reason()).isEqualTo("Unattended");
-    assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null));
+    assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null, null, null));
     assertThat(tolerates(layout).message()).contains("cluster1 has already lost quorum");
   }
 
   @Test
   void asynchronous_replication_is_ready_but_its_loss_is_unknown() {
     Layout layout = new Layout("a1 b1 b2:tb");
-    assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null));
+    assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null, null, null));
     layout.protocol = "A";
     assertThat(ready(layout).reason()).isEqualTo("Unattended");
     assertThat(ready(layout).message()).endsWith("Data loss: unknown");
@@ -206,7 +207,7 @@ class SiteLossOutlookTest extends GroupScene {
     source.known = false;
     Layout layout = new Layout("a1 a2:tb b1").powerOff(POWER_OFF);
     layout.withoutQuorum.add("b1");
-    assertThat(risk(layout, new DataAtRisk(0, null)))
+    assertThat(risk(layout, new DataAtRisk(0, null, null, null)))
         .isEqualTo(
             new DataAtRisk(
                 0, POWER_OFF.minusSeconds(30), true, new LastContact("cluster1", POWER_OFF, true)));
@@ -229,7 +230,7 @@ class SiteLossOutlookTest extends GroupScene {
     layout.heartbeats.put("a1", new Heartbeat.Received("run-1", NOW.minusSeconds(8), true));
     layout.heartbeats.put("b1", new Heartbeat.Received("run-1", NOW.minusSeconds(8), true));
     assertThat(ready(layout)).isEqualTo(fresh);
-    assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null));
+    assertThat(risk(layout, null)).isEqualTo(new DataAtRisk(0, null, null, null));
     layout.heartbeats.put("b1", new Heartbeat.Received("run-1", NOW.minusSeconds(11), true));
     assertThat(ready(layout).status()).isEqualTo("Unknown");
   }

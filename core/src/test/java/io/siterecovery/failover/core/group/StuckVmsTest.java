@@ -66,7 +66,7 @@ class StuckVmsTest extends GroupScene {
   }
 
   private static LauncherPodFact pod(@Nullable String node) {
-    return new LauncherPodFact(META, "vm", "Pending", node);
+    return new LauncherPodFact(META, "vm", "Pending", node, null);
   }
 
   /** For example an attachment of a dead host, or one with a finalizer that is never removed. */

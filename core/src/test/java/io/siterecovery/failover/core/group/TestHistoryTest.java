@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.group.status.TestHistory;
 import io.siterecovery.model.Condition;
-import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
-import io.siterecovery.model.ProtectionGroupStatus;
+import io.siterecovery.model.ProtectionGroupSpecTestScheduleBuilder;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
+import io.siterecovery.model.ProtectionGroupStatusBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -46,46 +46,32 @@ class TestHistoryTest extends GroupScene {
   @Test
   void the_groups_copies_remember_the_last_successful_test() {
     target.copied = true;
-    target.status =
-        new ProtectionGroupStatus(
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            ended("a", 3, true));
+    target.status = ProtectionGroupStatusBuilder.builder().lastTest(ended("a", 3, true)).build();
     assertThat(tested()).hasValueSatisfying(is("True", "Proven", "3 days ago"));
     assertThat(statuses()).hasSize(2).allMatch(w -> w.status().lastTest() != null);
   }
 
   @Test
   void the_schedule_determines_when_a_test_is_overdue() {
-    schedule = new TestSchedule("0 * * * *", null, "1m", null, null, null);
+    schedule =
+        ProtectionGroupSpecTestScheduleBuilder.builder().cron("0 * * * *").window("1m").build();
     createdAgo = Duration.ofDays(400);
     tests = List.of(ended("a", 1, true));
     assertThat(tested()).hasValueSatisfying(is("False", "Old", "since the one scheduled for "));
-    schedule = new TestSchedule("0 0 1 1 *", null, null, null, null, null);
+    schedule = ProtectionGroupSpecTestScheduleBuilder.builder().cron("0 0 1 1 *").build();
     tests = List.of(ended("a", 300, true));
     assertThat(tested()).hasValueSatisfying(is("True", "Proven", "300 days ago"));
   }
 
   @Test
   void a_new_group_has_time_until_its_first_test() {
-    schedule = new TestSchedule("0 0 1 1 *", null, null, null, null, null);
+    schedule = ProtectionGroupSpecTestScheduleBuilder.builder().cron("0 0 1 1 *").build();
     assertThat(tested()).hasValueSatisfying(is("False", "NeverTested", "is scheduled for "));
   }
 
   @Test
   void an_invalid_schedule_is_reported() {
-    schedule = new TestSchedule("0 0 31 2 *", null, null, null, null, null);
+    schedule = ProtectionGroupSpecTestScheduleBuilder.builder().cron("0 0 31 2 *").build();
     assertThat(tested())
         .hasValueSatisfying(
             is("False", "InvalidSchedule", "testSchedule.cron: the schedule never runs"));

@@ -80,6 +80,7 @@ class TwoPrimariesTest extends GroupScene {
         "C",
         true,
         true,
+        null,
         null);
   }
 }

@@ -174,7 +174,8 @@ abstract class EmergencyScene {
                       "C",
                       false,
                       inSync,
-                      lastInSync)),
+                      lastInSync,
+                      null)),
               new Options(quorumOption, "suspend-io"),
               quorumWithoutPeer);
       return new NodeReport(

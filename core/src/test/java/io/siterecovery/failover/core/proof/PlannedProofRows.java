@@ -301,6 +301,11 @@ public final class PlannedProofRows {
             0L,
             0L,
             client,
+            null,
+            null,
+            null,
+            null,
+            null,
             null);
     return volumesAt(p, List.of(volume));
   }

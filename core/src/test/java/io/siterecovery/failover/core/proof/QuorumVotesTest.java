@@ -56,6 +56,11 @@ class QuorumVotesTest {
             0L,
             0L,
             field[3].equals("yes"),
+            null,
+            null,
+            null,
+            null,
+            null,
             null);
     return new Peer(
         field[0],

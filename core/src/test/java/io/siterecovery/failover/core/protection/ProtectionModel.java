@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.protection.ProtectionObservation.Validation
 import io.siterecovery.failover.core.protection.ProtectionObservation.Volume;
 import io.siterecovery.failover.core.protection.ProtectionStep.Disks;
 import io.siterecovery.model.DrbdVolumeSpec;
+import io.siterecovery.model.DrbdVolumeSpecBuilder;
 import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
@@ -218,7 +219,15 @@ final class ProtectionModel {
   }
 
   private static DrbdVolumeSpec spec(String role, @Nullable String source) {
-    return new DrbdVolumeSpec(source, 1 << 30, "Block", "plain", "C", role, null, false);
+    return DrbdVolumeSpecBuilder.builder()
+        .sourcePVC(source)
+        .sizeBytes(1 << 30)
+        .volumeMode("Block")
+        .storageClassName("plain")
+        .protocol("C")
+        .role(role)
+        .cutover(false)
+        .build();
   }
 
   Use backing() {

@@ -96,7 +96,12 @@ class ResyncTest {
             0L,
             0L,
             null,
-            mibPerSecond == null ? null : mibPerSecond * MIB);
+            mibPerSecond == null ? null : mibPerSecond * MIB,
+            null,
+            null,
+            null,
+            null,
+            null);
     return with(
         report,
         s ->

@@ -33,7 +33,8 @@ class RiskRecordTest {
     List<RiskStatus> past = RiskRecord.with(null, 8, false, NOW);
     assertThat(RiskRecord.with(past, 8, false, NOW.plusSeconds(60))).isSameAs(past);
     assertThat(RiskRecord.with(past, 0, false, NOW.plusSeconds(60)))
-        .containsExactly(new RiskStatus(NOW, 8), new RiskStatus(NOW.plusSeconds(60), 0));
+        .containsExactly(
+            new RiskStatus(NOW, 8, null), new RiskStatus(NOW.plusSeconds(60), 0, null));
   }
 
   @Test
@@ -41,7 +42,8 @@ class RiskRecordTest {
     List<RiskStatus> past = RiskRecord.with(null, 0, true, NOW);
     assertThat(RiskRecord.with(past, 0, true, NOW.plusSeconds(60))).isSameAs(past);
     assertThat(RiskRecord.with(past, 0, false, NOW.plusSeconds(60)))
-        .containsExactly(new RiskStatus(NOW, 0, true), new RiskStatus(NOW.plusSeconds(60), 0));
+        .containsExactly(
+            new RiskStatus(NOW, 0, true), new RiskStatus(NOW.plusSeconds(60), 0, null));
   }
 
   @Test
@@ -50,7 +52,10 @@ class RiskRecordTest {
     for (int hour = 0; hour <= 30; hour++) {
       past = RiskRecord.with(past, hour + 1, false, NOW.plus(Duration.ofHours(hour)));
     }
-    assertThat(past).hasSize(25).first().isEqualTo(new RiskStatus(NOW.plusSeconds(6 * 3600), 7));
+    assertThat(past)
+        .hasSize(25)
+        .first()
+        .isEqualTo(new RiskStatus(NOW.plusSeconds(6 * 3600), 7, null));
     for (int second = 0; second < 300; second++) {
       past =
           RiskRecord.with(past, second, false, NOW.plus(Duration.ofHours(31)).plusSeconds(second));

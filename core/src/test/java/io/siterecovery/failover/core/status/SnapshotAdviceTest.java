@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
-import io.siterecovery.model.ProtectionGroupStatus.VolumeStatus;
 import io.siterecovery.model.ProtectionGroupStatusBuilder;
 import io.siterecovery.model.ProtectionGroupStatusMemberStatusBuilder;
+import io.siterecovery.model.ProtectionGroupStatusVolumeStatusBuilder;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +29,13 @@ class SnapshotAdviceTest {
             .name("vm")
             .state("LeftBehind")
             .volumes(
-                List.of(new VolumeStatus("root", "r0", 0, "Inconsistent", null, null, null, null)))
+                List.of(
+                    ProtectionGroupStatusVolumeStatusBuilder.builder()
+                        .pvc("root")
+                        .drbdResource("r0")
+                        .volume(0)
+                        .localDisk("Inconsistent")
+                        .build()))
             .snapshots(List.of(NOW))
             .build();
     Condition condition = new Condition("SnapshotsCurrent", status, reason, "", null, null);

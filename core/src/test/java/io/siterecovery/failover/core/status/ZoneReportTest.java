@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ProtectionZoneStatus.SiteStatus;
+import io.siterecovery.model.ProtectionZoneStatusBuilder;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ZoneReportTest {
 
   private static final ProtectionZoneStatus NEW =
-      new ProtectionZoneStatus(null, "Active", null, null, null, null);
+      ProtectionZoneStatusBuilder.builder().phase("Active").build();
   private static final Instant SINCE = NOW.minusSeconds(10);
 
   @Test

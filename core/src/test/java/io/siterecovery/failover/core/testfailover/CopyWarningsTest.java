@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.Machine;
+import io.siterecovery.model.TestFailoverStatusMachineBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,14 @@ class CopyWarningsTest {
     List<Machine> machines = new ArrayList<>();
     for (String state : List.of("Failed", "Running", "Verified", "Waiting")) {
       event(0, VMI, names.of(state), "Unhealthy", "not ready");
-      machines.add(new Machine(state, state, state.equals("Waiting") ? null : NOW, 1L, true, null));
+      machines.add(
+          TestFailoverStatusMachineBuilder.builder()
+              .name(state)
+              .state(state)
+              .since(state.equals("Waiting") ? null : NOW)
+              .seconds(1L)
+              .agent(true)
+              .build());
     }
     TestFailoverStatus running = TestFailoverStatus.NONE.with(machines);
     TestFailoverStatus failed = TestFailoverPolicy.refused(running, "timed out", NOW);

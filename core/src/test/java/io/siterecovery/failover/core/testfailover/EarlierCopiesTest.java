@@ -15,6 +15,7 @@ import io.siterecovery.failover.core.testfailover.VmHistory.Saved;
 import io.siterecovery.failover.core.testfailover.VmHistory.Scope;
 import io.siterecovery.model.TestFailoverStatus.Disk;
 import io.siterecovery.model.TestFailoverStatus.Machine;
+import io.siterecovery.model.TestFailoverStatusMachineBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -245,7 +246,9 @@ class EarlierCopiesTest {
   private static List<Machine> machines(EarlierCopies copies) {
     return copies.machines(
         Stream.of("db", "web")
-            .map(name -> new Machine(name, "Waiting", null, null, null, null))
+            .map(
+                name ->
+                    TestFailoverStatusMachineBuilder.builder().name(name).state("Waiting").build())
             .toList());
   }
 }

@@ -49,7 +49,7 @@ class IsolationCheckTest {
       String end, String container, String policy, String state, String phase) throws IOException {
     Isolation result = IsolationCheck.measured(job(end), pod(container), null);
     TestFailoverStatus next =
-        IsolationCheck.next(BEGUN, result, new TestIsolation(policy, null), NOW);
+        IsolationCheck.next(BEGUN, result, new TestIsolation(policy, null, null, null), NOW);
 
     assertThat(result.state()).isEqualTo(state);
     assertThat(next.phase()).isEqualTo(phase);
@@ -71,7 +71,7 @@ class IsolationCheckTest {
   void an_accepted_risk_is_in_the_result() {
     Isolation open = new Isolation("NotIsolated", "why");
     TestFailoverStatus started =
-        IsolationCheck.next(BEGUN, open, new TestIsolation("Warn", null), NOW);
+        IsolationCheck.next(BEGUN, open, new TestIsolation("Warn", null, null, null), NOW);
 
     assertThat(TestEvaluation.of(started, Optional.empty(), NOW).message())
         .endsWith("warning: the test namespace is not isolated: why");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.testfailover.ReplicaPreflight.SnapshotClass;
 import io.siterecovery.model.DrbdVolumeStatus;
+import io.siterecovery.model.DrbdVolumeStatusBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -51,7 +52,17 @@ class ReplicaPreflightTest {
   }
 
   private static DrbdVolumeStatus replica(@Nullable String disk, @Nullable String backing) {
-    return new DrbdVolumeStatus(
-        1L, "Ready", null, "r", "data", backing, "n", "Secondary", disk, "Connected", 0L);
+    return DrbdVolumeStatusBuilder.builder()
+        .observedGeneration(1L)
+        .phase("Ready")
+        .drbdResource("r")
+        .frontendPVC("data")
+        .backingPVC(backing)
+        .nodeName("n")
+        .role("Secondary")
+        .diskState(disk)
+        .connection("Connected")
+        .outOfSyncBytes(0L)
+        .build();
   }
 }

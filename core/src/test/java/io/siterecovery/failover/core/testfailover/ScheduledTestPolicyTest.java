@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.ScheduledTest;
 import io.siterecovery.failover.core.testfailover.ScheduledTestPolicy.Step;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
+import io.siterecovery.model.ProtectionGroupSpecTestScheduleBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,13 +62,19 @@ class ScheduledTestPolicyTest {
 
   @Test
   void a_window_in_which_no_test_can_begin_is_a_fault() {
-    TestSchedule desired = new TestSchedule("0 3 1 * *", null, "0m", null, null, null);
+    TestSchedule desired =
+        ProtectionGroupSpecTestScheduleBuilder.builder().cron("0 3 1 * *").window("0m").build();
     assertThatThrownBy(() -> ScheduledTestPolicy.times(desired))
         .hasMessageStartingWith("window: 0m is too short");
   }
 
   private Step at(Instant now) {
-    TestSchedule desired = new TestSchedule("0 3 1 * *", null, "1h", 2, null, null);
+    TestSchedule desired =
+        ProtectionGroupSpecTestScheduleBuilder.builder()
+            .cron("0 3 1 * *")
+            .window("1h")
+            .keep(2)
+            .build();
     return ScheduledTestPolicy.next(
         GROUP, desired, CronSchedule.parse(desired.cron(), null), since, ended, made, now);
   }

@@ -8,6 +8,8 @@ import io.siterecovery.model.TestFailoverStatus.ProbeResult;
 import io.siterecovery.model.TestFailoverStatus.Report;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
 import io.siterecovery.model.TestFailoverStatusBuilder;
+import io.siterecovery.model.TestFailoverStatusMachineBuilder;
+import io.siterecovery.model.TestFailoverStatusReportBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -45,7 +47,13 @@ class TestEvaluationTest {
 
   @Test
   void a_copy_or_a_probe_that_fails_fails_the_test() {
-    Machine broken = new Machine("web", "Failed", NOW, null, null, "ran, and then stopped");
+    Machine broken =
+        TestFailoverStatusMachineBuilder.builder()
+            .name("web")
+            .state("Failed")
+            .since(NOW)
+            .message("ran, and then stopped")
+            .build();
     TestFailoverStatus ended = evaluate(List.of(ran("db", 0, 30), broken), NONE);
     assertThat(ended.result()).isEqualTo("Failed");
     assertThat(ended.message()).isEqualTo("1 of 2 VMs failed: VM web ran, and then stopped");
@@ -62,7 +70,15 @@ class TestEvaluationTest {
     for (String state : List.of("Verified", "Failed")) {
       TestFailoverStatus status =
           TestFailoverStatusBuilder.builder()
-              .virtualMachines(List.of(new Machine("web", state, NOW, 1L, null, "ran")))
+              .virtualMachines(
+                  List.of(
+                      TestFailoverStatusMachineBuilder.builder()
+                          .name("web")
+                          .state(state)
+                          .since(NOW)
+                          .seconds(1L)
+                          .message("ran")
+                          .build()))
               .earlierData("from last night")
               .build();
       assertThat(TestEvaluation.of(status, estimate, NOW).message()).endsWith("; from last night");
@@ -73,9 +89,19 @@ class TestEvaluationTest {
   void a_copy_that_never_becomes_ready_is_named_if_others_wait_for_it() {
     List<Machine> machines =
         List.of(
-            new Machine("cache", "Running", NOW, 5L, null, null),
-            new Machine("db", "Running", NOW, 5L, null, null),
-            new Machine("web", "Waiting", null, null, null, null));
+            TestFailoverStatusMachineBuilder.builder()
+                .name("cache")
+                .state("Running")
+                .since(NOW)
+                .seconds(5L)
+                .build(),
+            TestFailoverStatusMachineBuilder.builder()
+                .name("db")
+                .state("Running")
+                .since(NOW)
+                .seconds(5L)
+                .build(),
+            TestFailoverStatusMachineBuilder.builder().name("web").state("Waiting").build());
     Map<String, Set<String>> waiting = Map.of("web", Set.of("db"));
 
     assertThat(TestEvaluation.overdue(machines, waiting, NOW.plusSeconds(1))).contains("db");
@@ -93,26 +119,29 @@ class TestEvaluationTest {
 
   private TestFailoverStatus evaluate(List<Machine> machines, List<ProbeResult> probes) {
     return TestEvaluation.of(
-        new TestFailoverStatus(
-            "VerifyingData",
-            null,
-            null,
-            NOW,
-            null,
-            null,
-            "cluster2",
-            new WritePause("us", NOW, NOW, 300L),
-            "tf-1",
-            List.of(),
-            machines,
-            "default/web",
-            new Report(null, null, null, probes)),
+        TestFailoverStatusBuilder.builder()
+            .phase("VerifyingData")
+            .startedAt(NOW)
+            .cluster("cluster2")
+            .writePause(new WritePause("us", NOW, NOW, 300L))
+            .snapshot("tf-1")
+            .disks(List.of())
+            .virtualMachines(machines)
+            .group("default/web")
+            .report(TestFailoverStatusReportBuilder.builder().probes(probes).build())
+            .build(),
         estimate,
         NOW);
   }
 
   private static Machine ran(String name, int after, long seconds) {
     @Nullable String nothing = null;
-    return new Machine(name, "Verified", NOW.plusSeconds(after), seconds, null, nothing);
+    return TestFailoverStatusMachineBuilder.builder()
+        .name(name)
+        .state("Verified")
+        .since(NOW.plusSeconds(after))
+        .seconds(seconds)
+        .message(nothing)
+        .build();
   }
 }

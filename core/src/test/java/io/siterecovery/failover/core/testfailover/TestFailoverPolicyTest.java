@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
+import io.siterecovery.model.TestFailoverStatusBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -215,17 +216,16 @@ class TestFailoverPolicyTest {
   }
 
   private static TestFailoverStatus in(@Nullable String phase, @Nullable String result) {
-    return new TestFailoverStatus(
-        phase,
-        result,
-        "at work",
-        NOW,
-        result == null ? null : NOW,
-        null,
-        "cluster2",
-        null,
-        "tf-1",
-        List.of(),
-        List.of());
+    return TestFailoverStatusBuilder.builder()
+        .phase(phase)
+        .result(result)
+        .message("at work")
+        .startedAt(NOW)
+        .finishedAt(result == null ? null : NOW)
+        .cluster("cluster2")
+        .snapshot("tf-1")
+        .disks(List.of())
+        .virtualMachines(List.of())
+        .build();
   }
 }

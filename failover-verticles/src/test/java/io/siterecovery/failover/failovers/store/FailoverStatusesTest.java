@@ -34,8 +34,10 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.FailoverSpec;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.FailoverStatus;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
+import io.siterecovery.model.FailoverStatusMemberProgressBuilder;
 import io.siterecovery.model.ResourceJson;
 import java.time.Instant;
 import java.util.List;
@@ -227,8 +229,17 @@ class FailoverStatusesTest {
   void vms_that_were_off_before_are_named_at_the_end() {
     List<MemberProgress> members =
         List.of(
-            new MemberProgress("web", "cluster2", "Running", 2.0),
-            new MemberProgress("batch", "cluster2", "Stopped", null));
+            FailoverStatusMemberProgressBuilder.builder()
+                .name("web")
+                .cluster("cluster2")
+                .state("Running")
+                .seconds(2.0)
+                .build(),
+            FailoverStatusMemberProgressBuilder.builder()
+                .name("batch")
+                .cluster("cluster2")
+                .state("Stopped")
+                .build());
     store(new Completed(accepted()), new Progress(members, null, null, null, ""));
     assertThat(status.message())
         .isEqualTo(
@@ -258,17 +269,11 @@ class FailoverStatusesTest {
   @Test
   void an_approval_counts_only_if_the_failover_was_created_with_it() {
     FailoverSpec spec =
-        new FailoverSpec(
-            "web",
-            null,
-            "dr",
-            null,
-            null,
-            null,
-            null,
-            null,
-            null,
-            new FailoverSpec.Reprotect(List.of("id")));
+        FailoverSpecBuilder.builder()
+            .protectionGroup("web")
+            .targetCluster("dr")
+            .reprotect(new FailoverSpec.Reprotect(List.of("id")))
+            .build();
     FailoverRecords records = new FailoverRecords(SampleTenant.between("east", "west"));
     for (long generation : List.of(1L, 2L)) {
       CustomResourceFact fact =
@@ -335,7 +340,11 @@ class FailoverStatusesTest {
             "quorum/dr-prod",
             "fo",
             NOW,
-            new FailoverSpec("web", null, "dr", null, null, null, dryRun, null));
+            FailoverSpecBuilder.builder()
+                .protectionGroup("web")
+                .targetCluster("dr")
+                .dryRun(dryRun)
+                .build());
     return new Stored(fact, request, new Pending(LATER), status, FailoverTimeouts.DEFAULT);
   }
 

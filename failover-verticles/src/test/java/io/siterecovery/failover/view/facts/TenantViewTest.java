@@ -195,7 +195,8 @@ class TenantViewTest {
   void a_change_to_the_base_of_an_ephemeral_disk_affects_its_readers() {
     Need base = new Need("PersistentVolumeClaim", "production", "base", null);
     VirtualMachineDefinition definition =
-        new VirtualMachineDefinition("d", List.of(base), List.of(), false, null);
+        new VirtualMachineDefinition(
+            "d", List.of(base), List.of(), false, null, null, null, null, null, null, null);
     view.apply(
         VM, new VirtualMachineFact(meta("1"), true, null, List.of(), List.of(), null, definition));
     changes.clear();
@@ -267,7 +268,8 @@ class TenantViewTest {
         List.of(),
         List.of(),
         null,
-        new VirtualMachineDefinition(version, List.of(), List.of(), false, null, null, host, null));
+        new VirtualMachineDefinition(
+            version, List.of(), List.of(), false, null, null, host, null, null, null, null));
   }
 
   private static VirtualMachineFact defined(String version, String digest, List<Need> needs) {
@@ -278,7 +280,8 @@ class TenantViewTest {
         List.of(),
         List.of(),
         null,
-        new VirtualMachineDefinition(digest, needs, List.of(), false, null));
+        new VirtualMachineDefinition(
+            digest, needs, List.of(), false, null, null, null, null, null, null, null));
   }
 
   private static VirtualMachineInstanceFact guest(

@@ -45,7 +45,7 @@ class KubeconfigReaderTest extends KubeconfigFixture {
     assertThat(read.credential())
         .isEqualTo(
             new Kubeconfig.Credential.ClientCertificate(
-                authority.certificatePem(), SecretText.of(authority.keyPem())));
+                authority.certificatePem(), SecretText.of(authority.keyPem()), null));
     assertThat(read.toString()).doesNotContain(authority.keyPem().lines().toList().get(1));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.failover.core.plan.model.RunObservation;
 import io.siterecovery.failover.core.plan.resolve.Inventory;
 import io.siterecovery.model.GroupOutcome;
+import io.siterecovery.model.GroupOutcomeBuilder;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryRunStatus;
@@ -197,7 +198,14 @@ class RunReportTest extends RunScene {
     List<GroupOutcome> fitted =
         GroupOutcomes.fitted(
             IntStream.range(0, 256)
-                .mapToObj(i -> new GroupOutcome("a/" + i, 256, 256, vms, null, null, null)));
+                .mapToObj(
+                    i ->
+                        GroupOutcomeBuilder.builder()
+                            .group("a/" + i)
+                            .total(256)
+                            .succeeded(256)
+                            .virtualMachines(vms)
+                            .build()));
 
     assertThat(fitted).hasSize(256).allMatch(group -> group.succeeded() == 256);
     assertThat(fitted.getFirst().virtualMachines()).isEqualTo(vms);
