@@ -38,6 +38,8 @@ dr_endpoint: ""
 # Who runs the DRBD commands of a recovery. Agent: the node agents, which then run as root with NET_ADMIN and SYS_ADMIN.
 # Manual: an administrator. Empty: Agent for new installations; existing sites and deployments keep their setting.
 drbd_actions: ""
+# DRBD versions with a known loss of data on which the deployment may start all the same, such as ["9.3.3"].
+accepted_drbd_versions: []
 # CIDR ranges allowed for the sites' API servers. If empty, any address outside this cluster is allowed.
 allowed_cidrs: []
 # Set to true to issue new control plane tokens at both sites.

@@ -43,6 +43,7 @@
         namespace: "dr-{{ deployment }}"
       spec: >-
         {{ spec | combine({'namespaces': deployment_namespaces} if deployment_namespaces else {})
+        | combine({'acceptedDrbdVersions': accepted_drbd_versions} if accepted_drbd_versions else {})
         | combine({'drbdActions': drbd_actions or 'Agent'} if drbd_actions or not existing_zone.resources else {}) }}
   register: applied
   # Before the first installation, --check finds neither the CRD nor the namespace.

@@ -15,7 +15,7 @@
       {{ existing | join(', ') }}. Apply the missing manifests from deploy/linstor yourself (see docs/install/linstor.md)
     satellites: "{{ surveys if linstor_layout == 'tie-breaker' else sites }}"
     names: "{{ satellites | map(attribute='nodes') | flatten }}"
-    twice: "{% for name in names | unique | sort if names.count(name) > 1 %}{{ name }}{{ '' if loop.last else ', ' }}{% endfor %}"
+    twice: "{% for name in names | unique | sort if names | select('equalto', name) | list | length > 1 %}{{ name }}{{ '' if loop.last else ', ' }}{% endfor %}"
     without_piraeus: "{{ surveys | rejectattr('has_piraeus') | map(attribute='name') | list }}"
     unconfigured: "{{ surveys | rejectattr('layouts') | map(attribute='role') | list }}"
     other_layouts: "{{ surveys | map(attribute='layouts') | flatten | difference([linstor_layout]) }}"
@@ -23,7 +23,7 @@
     pool_types: [lvmThinPool, zfsThinPool, zfsPool, lvmPool, fileThinPool, filePool]
     pool_keys: "{{ linstor_pool.keys() | list if linstor_pool is mapping else [] }}"
     cidr: '^(\d{1,3}(\.\d{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]*)/\d{1,3}$'
-    cidrs: "{{ linstor_allowed_cidrs if linstor_allowed_cidrs | type_debug == 'list' else [] }}"
+    cidrs: "{{ linstor_allowed_cidrs if linstor_allowed_cidrs is sequence and linstor_allowed_cidrs is not string and linstor_allowed_cidrs is not mapping else [] }}"
     toolkits: "{{ linstor_driver_toolkit if linstor_driver_toolkit is mapping else {} }}"
     without_headers: "{{ satellites | selectattr('is_openshift') | rejectattr('layouts') | map(attribute='name') | reject('in', toolkits) | list }}"
     checks:

@@ -18,10 +18,17 @@
   changed_when: false
   check_mode: false
 
-- name: Check for kubectl and the collection kubernetes.core
+- name: Check for the collection kubernetes.core
+  ansible.builtin.command:
+    argv: ["{{ ansible_playbook_python }}", -m, ansible.cli.doc, --json, kubernetes.core.k8s_info]
+  register: collection
+  changed_when: false
+  failed_when: false
+  check_mode: false
+
+- name: Check for kubectl
   ansible.builtin.set_fact:
     has_kubectl: "{{ lookup('ansible.builtin.pipe', 'command -v kubectl || true') | length > 0 }}"
-    has_collection: "{{ query('ansible.builtin.config', 'api_key', plugin_type='lookup', plugin_name='kubernetes.core.k8s', errors='ignore') | length > 0 }}"
 
 - name: Report invalid settings
   ansible.builtin.set_fact:
@@ -38,7 +45,7 @@
         say: "helm is missing: install Helm 3 or later, or set its path with -e helm_binary=PATH"
       - wrong: "{{ not has_kubectl }}"
         say: "kubectl is missing: install kubectl 1.28 or later, and put it on the PATH"
-      - wrong: "{{ not has_collection }}"
+      - wrong: "{{ 'kubernetes.core.k8s_info' not in collection.stdout }}"
         say: "The Ansible collection kubernetes.core is missing: run ansible-galaxy collection install kubernetes.core"
       - wrong: "{{ libraries.stdout | length > 0 }}"
         say: "Python libraries are missing: run {{ ansible_playbook_python }} -m pip install {{ libraries.stdout }}"
@@ -50,6 +57,8 @@
         say: "deployment_model={{ deployment_model }} is not valid: use linstor or drbd-operator"
       - wrong: "{{ drbd_actions not in ['', 'Agent', 'Manual'] }}"
         say: "drbd_actions={{ drbd_actions }} is not valid: use Agent or Manual"
+      - wrong: "{{ accepted_drbd_versions is string or accepted_drbd_versions is mapping or accepted_drbd_versions is not iterable }}"
+        say: 'accepted_drbd_versions must be a list, for example -e ''{"accepted_drbd_versions": ["9.3.3"]}'''
       - wrong: "{{ install_storage | string | lower not in ['true', 'false', 'yes', 'no'] }}"
         say: "install_storage={{ install_storage }} is not valid: use true or false"
       - wrong: "{{ install_storage | bool and target_cluster is defined }}"

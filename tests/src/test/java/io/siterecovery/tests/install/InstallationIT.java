@@ -213,9 +213,13 @@ class InstallationIT {
     failOver("upgraded");
   }
 
+  /** The simulated nodes run the DRBD version that they were recorded from. */
   private String playbook() {
     return in.withRegistry(
-        installing.startingWith("ansible-playbook site-recovery-infra.yml").getFirst());
+        installing
+            .startingWith("ansible-playbook site-recovery-infra.yml")
+            .getFirst()
+            .replace(".yml ", ".yml -e '{accepted_drbd_versions: [9.3.3]}' "));
   }
 
   private void logInAsPrinted(String output) throws Exception {
