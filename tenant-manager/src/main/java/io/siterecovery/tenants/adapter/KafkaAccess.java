@@ -135,18 +135,13 @@ public final class KafkaAccess implements AutoCloseable {
   }
 
   /**
-   * Deletes users, ACLs, quotas, consumer groups and topics, in that order, so that connected
-   * clients lose write access before their records are deleted.
+   * Disables users, and deletes ACLs, quotas, consumer groups and topics, in that order, so that
+   * connected clients lose write access before their records are deleted.
    *
    * @param prefix of the names of users and topics, for example {@code dr-prod.}
    */
   public void remove(String prefix, List<String> groups, Cause cause) {
-    calls.ifSupported(
-        Feature.USERS,
-        () ->
-            users.names().stream()
-                .filter(user -> user.startsWith(prefix))
-                .forEach(user -> users.delete(user, cause)));
+    users.disable(user -> user.startsWith(prefix), cause);
     calls.ifSupported(Feature.RIGHTS, () -> removeAcls(prefix, cause));
     calls.ifSupported(
         Feature.QUOTAS, () -> deletions.deletedInKafka("quotas of", quotas.remove(prefix), cause));

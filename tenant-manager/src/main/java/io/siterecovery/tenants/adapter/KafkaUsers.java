@@ -1,6 +1,7 @@
 package io.siterecovery.tenants.adapter;
 
 import io.siterecovery.events.KafkaLogin;
+import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Configuration;
 import io.siterecovery.platform.kafka.KafkaSettings;
 import io.siterecovery.tenants.adapter.DeletionEvents.Cause;
@@ -11,14 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.admin.UserScramCredentialsDescription;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +25,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages Kafka users. The tenant-manager creates SCRAM users. An administrator creates any other
  * kind and stores the credentials in the Secrets.
+ *
+ * <p>A user is never deleted. If a broker starts before its first metadata snapshot with SCRAM
+ * users, it replays their changes in hash order, and drops them all if a deletion comes first
+ * ({@code ScramDelta.apply}). A user is disabled instead: it gets a random password that is stored
+ * nowhere. It then counts as absent, so a new owner of its name gets a password of its own.
  */
 public final class KafkaUsers {
+
+  /** Marks a disabled user. The iteration count is all that Kafka reveals about a password. */
+  public static final int DISABLED_ITERATIONS = 4_099;
 
   private static final Logger LOG = LoggerFactory.getLogger(KafkaUsers.class);
   private static final int SCRAM_ITERATIONS = 8_192;
@@ -100,18 +107,28 @@ public final class KafkaUsers {
   }
 
   private boolean has(KafkaCredential credential) {
-    UserScramCredentialsDescription found = all().get(credential.user());
-    return found != null
-        && found.credentialInfos().stream()
-            .anyMatch(info -> info.mechanism().equals(mechanism(credential)));
+    return enabled().getOrDefault(credential.user(), List.of()).contains(mechanism(credential));
   }
 
-  private Map<String, UserScramCredentialsDescription> all() {
-    return calls.of(admin.describeUserScramCredentials().all());
+  /** The users that are not disabled, each with the mechanisms for which it has a password. */
+  private Map<String, List<ScramMechanism>> enabled() {
+    Map<String, List<ScramMechanism>> enabled = new HashMap<>();
+    calls
+        .of(admin.describeUserScramCredentials().all())
+        .forEach(
+            (user, found) ->
+                enabled.put(
+                    user,
+                    found.credentialInfos().stream()
+                        .filter(info -> info.iterations() != DISABLED_ITERATIONS)
+                        .map(ScramCredentialInfo::mechanism)
+                        .toList()));
+    enabled.values().removeIf(List::isEmpty);
+    return enabled;
   }
 
   Set<String> names() {
-    return all().keySet();
+    return enabled().keySet();
   }
 
   private CreatedUserLogin firstLogin(KafkaCredential credential) {
@@ -135,14 +152,15 @@ public final class KafkaUsers {
 
   /** Creates a user or changes its password. */
   public void setPassword(KafkaCredential credential) {
+    store(credential.user(), mechanism(credential), SCRAM_ITERATIONS, credential.password());
+  }
+
+  private void store(String user, ScramMechanism mechanism, int iterations, SecretText password) {
+    ScramCredentialInfo info = new ScramCredentialInfo(mechanism, iterations);
     calls.of(
         admin
             .alterUserScramCredentials(
-                List.of(
-                    new UserScramCredentialUpsertion(
-                        credential.user(),
-                        new ScramCredentialInfo(mechanism(credential), SCRAM_ITERATIONS),
-                        credential.password().bytes())))
+                List.of(new UserScramCredentialUpsertion(user, info, password.bytes())))
             .all());
   }
 
@@ -200,24 +218,23 @@ public final class KafkaUsers {
     }
   }
 
-  /** Removes the previous user of a rotated credential. */
-  public void remove(String user) {
-    calls.ifSupported(Feature.USERS, () -> delete(user, Cause.CREDENTIAL_ROTATED));
+  /** Disables the previous user of a rotated credential. */
+  public void disable(String user) {
+    disable(user::equals, Cause.CREDENTIAL_ROTATED);
   }
 
-  void delete(String user, Cause cause) {
-    for (ScramMechanism mechanism :
-        List.of(ScramMechanism.SCRAM_SHA_512, ScramMechanism.SCRAM_SHA_256)) {
-      try {
-        calls.of(
-            admin
-                .alterUserScramCredentials(
-                    List.of(new UserScramCredentialDeletion(user, mechanism)))
-                .all());
-        deletions.deletedInKafka("user", List.of(user), cause);
-      } catch (ResourceNotFoundException e) {
-        // It has no password for this mechanism.
-      }
-    }
+  void disable(Predicate<String> selected, Cause cause) {
+    calls.ifSupported(
+        Feature.USERS,
+        () ->
+            enabled()
+                .forEach(
+                    (user, mechanisms) -> {
+                      if (selected.test(user)) {
+                        mechanisms.forEach(
+                            one -> store(user, one, DISABLED_ITERATIONS, Passwords.next()));
+                        deletions.deletedInKafka("password of", List.of(user), cause);
+                      }
+                    }));
   }
 }

@@ -38,7 +38,7 @@ public record RetiredUser(String user, Instant until) {
     return Optional.ofNullable(secret.get(ROTATED_AT)).map(SecretText::text).map(RetiredUser::at);
   }
 
-  /** The remaining grace period; zero or negative once the user can be deleted. */
+  /** The remaining grace period; zero or negative once the user can be disabled. */
   public Duration left(Instant now) {
     return Duration.between(now, until);
   }

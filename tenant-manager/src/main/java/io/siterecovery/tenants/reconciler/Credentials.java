@@ -132,9 +132,9 @@ final class Credentials {
   }
 
   /**
-   * Creates a party's credential if it is missing, and removes an expired user.
+   * Creates a party's credential if it is missing, and disables an expired user.
    *
-   * @return time until the next removal of a user; empty if none is due
+   * @return time until the next user expires; empty if none is due
    */
   Optional<Duration> ensure(String deployment, ClientRole party) {
     return ensure(of(deployment, party));
@@ -254,7 +254,9 @@ final class Credentials {
     Map<String, SecretText> secret = existingOrNew(login);
     RetiredUser.changed(secret)
         .ifPresent(at -> ages.update(login.deployment(), login.secret(), at));
-    Optional<RetiredUser> retired = RetiredUser.in(secret, login.grace());
+    // Whoever can edit the Secret must not reach the users of others through it.
+    Optional<RetiredUser> retired =
+        RetiredUser.in(secret, login.grace()).filter(one -> login.owns(one.user()));
     Optional<Duration> left = retired.map(one -> one.left(clock.instant()));
     if (retired.isEmpty()) {
       return left;
@@ -266,7 +268,7 @@ final class Credentials {
       }
       return left;
     }
-    kafka.users().remove(retired.get().user());
+    kafka.users().disable(retired.get().user());
     ObjectNode patch = KubernetesJson.mapper().createObjectNode();
     patch.putObject("data").putNull(RetiredUser.USER).putNull(RetiredUser.PASSWORD);
     quorum.merge(ResourceKind.SECRET, login.namespace(), login.secret(), patch);

@@ -85,13 +85,16 @@ class DeletionsTest {
         .containsOnly("Deletions", "LinstorApi");
   }
 
-  /** Each records what it deletes with DeletionEvents; KafkaAccess does so for KafkaQuotas. */
+  /**
+   * Each records what it deletes with DeletionEvents; KafkaAccess does so for KafkaQuotas.
+   * KafkaUsers says why it must not delete.
+   */
   @ArchTest
   static void the_tenant_manager_deletes_only_where_it_writes_events(JavaClasses all) {
     assertThat(callsIn(all, "tenants"))
         .filteredOn(call -> !call.through().equals("Quorum"))
         .extracting(Call::caller)
-        .containsOnly("Quorum", "SiteLeftovers", "KafkaAccess", "KafkaUsers", "KafkaQuotas");
+        .containsOnly("Quorum", "SiteLeftovers", "KafkaAccess", "KafkaQuotas");
   }
 
   private static Stream<Call> callsIn(JavaClasses all, String packages) {

@@ -5,6 +5,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
+import io.siterecovery.tenants.adapter.KafkaUsers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -85,16 +86,20 @@ final class OnboardedWorld implements AutoCloseable {
     FailoverWorld.healthy(in.primary, "production", "group-1");
   }
 
-  /** Topics, users and rights in Kafka whose names begin like this. */
+  /** Topics, enabled users and rights in Kafka whose names begin like this. */
   List<String> kafka(String prefix) throws Exception {
     List<String> found = new ArrayList<>();
     var admin = in.world.kafka().admin();
     admin.listTopics().names().get(20, TimeUnit.SECONDS).stream()
         .filter(topic -> topic.startsWith(prefix))
         .forEach(topic -> found.add("topic " + topic));
-    admin.describeUserScramCredentials().all().get(20, TimeUnit.SECONDS).keySet().stream()
-        .filter(user -> user.startsWith(prefix))
-        .forEach(user -> found.add("user " + user));
+    admin.describeUserScramCredentials().all().get(20, TimeUnit.SECONDS).values().stream()
+        .filter(user -> user.name().startsWith(prefix))
+        .filter(
+            user ->
+                user.credentialInfos().stream()
+                    .anyMatch(one -> one.iterations() != KafkaUsers.DISABLED_ITERATIONS))
+        .forEach(user -> found.add("user " + user.name()));
     admin.describeAcls(AclBindingFilter.ANY).values().get(20, TimeUnit.SECONDS).stream()
         .filter(acl -> acl.entry().principal().startsWith("User:" + prefix))
         .forEach(acl -> found.add("right " + acl));

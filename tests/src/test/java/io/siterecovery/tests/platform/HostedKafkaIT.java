@@ -133,7 +133,7 @@ class HostedKafkaIT {
     assertThat(on(() -> access.users().ensure(credential))).isTrue();
     on(
         () -> {
-          access.users().remove(user);
+          access.users().disable(user);
           return true;
         });
     assertThat(on(() -> access.users().ensure(credential))).isTrue();

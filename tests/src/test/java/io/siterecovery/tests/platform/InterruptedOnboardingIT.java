@@ -180,7 +180,7 @@ class InterruptedOnboardingIT {
                         "Deleted Secret dr-told/kafka-reader on quorum: its deployment is being removed",
                         "Deleted ResourceQuota dr-told/site-recovery on quorum",
                         "Deleted Kafka topics dr-told.",
-                        "Deleted Kafka user dr-told.",
+                        "Deleted Kafka password of dr-told.",
                         "Deleted Kafka ACLs of dr-told.",
                         "-agents on quorum: its site is no longer used by any deployment")
                     .doesNotContain("deny-all"));
