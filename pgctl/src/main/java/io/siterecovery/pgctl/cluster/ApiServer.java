@@ -9,6 +9,8 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.WebSocket;
+import io.fabric8.kubernetes.client.http.WebSocketHandshakeException;
 import io.siterecovery.common.Denials;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -240,6 +242,23 @@ public final class ApiServer {
       return send("GET", path, null, readTimeout, JSON);
     } catch (IOException e) {
       throw unreachable(e);
+    }
+  }
+
+  /** Opens a WebSocket. */
+  WebSocket connect(String path, String subprotocol, WebSocket.Listener listener) {
+    try {
+      return transport
+          .client("GET", timeout)
+          .newWebSocketBuilder()
+          .uri(URI.create(address + path))
+          .subprotocol(subprotocol)
+          .buildAsync(listener)
+          .join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof WebSocketHandshakeException handshake
+          ? refused(handshake.getResponse().code(), "cannot connect to " + path, path)
+          : unreachable(e.getCause() instanceof IOException io ? io : new IOException(e));
     }
   }
 

@@ -163,6 +163,11 @@ public final class KubernetesApiServer implements AutoCloseable {
     cluster.serve(List.of(path.split("/")), service);
   }
 
+  /** Lets {@code pods/portforward} of this pod reach a port on loopback. */
+  public void forward(String namespace, String pod, int port) {
+    cluster.forwarded().add(new Cluster.PodPort(namespace, pod, port));
+  }
+
   /** Lets kubelets serve the logs of pods. */
   public void serveLogs(PodLogs kubelets) {
     cluster.serveLogs(kubelets);

@@ -64,6 +64,18 @@ public final class CertificateAuthority {
                     .buildIssuedBy(authority)));
   }
 
+  /** A certificate for one DNS name, such as that of a Service. */
+  public Credential server(String dnsName) {
+    return credential(
+        built(
+            () ->
+                template("CN=server")
+                    .addSanDnsName(dnsName)
+                    .setKeyUsage(true, CertificateBuilder.KeyUsage.digitalSignature)
+                    .addExtendedKeyUsageServerAuth()
+                    .buildIssuedBy(authority)));
+  }
+
   public Credential client(User user) {
     StringBuilder subject = new StringBuilder("CN=" + Rdn.escapeValue(user.name()));
     user.groups().forEach(group -> subject.append(",O=").append(Rdn.escapeValue(group)));

@@ -120,6 +120,7 @@ public final class Listener extends VerticleBase {
             // Status, not a
             // TLS alert.
             .setClientAuth(ClientAuth.REQUEST)
+            .addWebSocketSubProtocol(ForwardedPort.SUBPROTOCOL)
             .setMaxInitialLineLength(MAX_URI_BYTES)
             .setHttp2RstFloodMaxRstFramePerWindow(RESETS_PER_WINDOW)
             .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
@@ -144,6 +145,12 @@ public final class Listener extends VerticleBase {
     http.response()
         .putHeader(
             "Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(ZonedDateTime.now(ZoneOffset.UTC)));
+    if (http.canUpgradeToWebSocket()) {
+      // A request that was read to its end cannot be upgraded.
+      http.pause();
+      dispatch(http, certified, Buffer.buffer());
+      return;
+    }
     http.body()
         .onSuccess(body -> dispatch(http, certified, body))
         .onFailure(e -> log.debug("request body lost", e));
@@ -159,7 +166,7 @@ public final class Listener extends VerticleBase {
         () -> {
           Reply reply = respond(http, certified, body);
           try {
-            loop.runOnContext(v -> send(http.response(), reply));
+            loop.runOnContext(v -> send(http, reply));
           } catch (RejectedExecutionException stopped) {
             log.debug("the server stopped before it could respond", stopped);
           }
@@ -236,7 +243,8 @@ public final class Listener extends VerticleBase {
     return value == null ? "" : value;
   }
 
-  private void send(HttpServerResponse response, Reply reply) {
+  private void send(HttpServerRequest http, Reply reply) {
+    HttpServerResponse response = http.response();
     if (response.closed() || response.ended()) {
       return;
     }
@@ -251,7 +259,11 @@ public final class Listener extends VerticleBase {
         }
         body.warnings().forEach(text -> response.headers().add("Warning", warning(text)));
         response.end(body.bytes());
+        if (http.canUpgradeToWebSocket()) {
+          http.resume();
+        }
       }
+      case Reply.Forwarding forwarding -> ForwardedPort.open(vertx, http, forwarding.port());
       case Reply.Following following -> new LogStream(vertx, following.log(), response).open();
       case Reply.Stream stream ->
           new WatchStream(vertx, context, stream.watch(), response, faults, streams).open(cluster);

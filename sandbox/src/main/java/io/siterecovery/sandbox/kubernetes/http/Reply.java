@@ -19,6 +19,9 @@ sealed interface Reply {
   /** The log of a container, open until either side ends it. */
   record Following(PodLogs.Log log) implements Reply {}
 
+  /** A WebSocket to a port of a pod. */
+  record Forwarding(int port) implements Reply {}
+
   static Reply json(int code, JsonNode node) {
     return json(code, node, List.of());
   }

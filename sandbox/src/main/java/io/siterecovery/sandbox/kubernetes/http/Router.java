@@ -185,6 +185,14 @@ final class Router {
           cluster.logs().of(info.namespace(), info.name(), request.param("container"));
       return request.flag("follow") ? new Reply.Following(log) : Reply.text(log.text());
     }
+    if (info.subresource().equals("portforward") && resource.table().equals("pods")) {
+      cluster.reader().get(call);
+      int port = request.number("ports");
+      if (!cluster.forwarded().contains(new Cluster.PodPort(info.namespace(), info.name(), port))) {
+        throw ApiError.badRequest("nothing listens on port " + port + " of the pod");
+      }
+      return new Reply.Forwarding(port);
+    }
     if (!info.subresource().isEmpty()
         && !(info.subresource().equals("status") && resource.statusSubresource())) {
       throw ApiError.noSuchPath();

@@ -41,6 +41,8 @@ public final class Cluster {
   private final TokenRequests tokenRequests;
   private final Map<List<String>, ProxiedService> services = new ConcurrentHashMap<>();
 
+  private final Set<PodPort> forwarded = ConcurrentHashMap.newKeySet();
+
   private volatile AdmissionWebhook webhook = _ -> {};
   private volatile PodLogs logs =
       (_, _, _) -> {
@@ -103,6 +105,14 @@ public final class Cluster {
 
   AdmissionWebhook webhook() {
     return webhook;
+  }
+
+  /** A port of a pod, which is the same port on loopback. */
+  public record PodPort(String namespace, String pod, int port) {}
+
+  /** The ports that can be forwarded. */
+  public Set<PodPort> forwarded() {
+    return forwarded;
   }
 
   /** Services by their paths. */
