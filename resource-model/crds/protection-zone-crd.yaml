@@ -315,6 +315,15 @@ spec:
                 x-kubernetes-validations:
                 - rule: "self.all(m, self.exists_one(n, n.primary.network == m.primary.network) && self.exists_one(n, n.dr.network == m.dr.network))"
                   message: each network can be in only one mapping
+              acceptedDrbdVersions:
+                description: "DRBD versions to use although they can lose acknowledged writes, such as 9.3.3. A new deployment does not become Active on such a version unless it is listed here."
+                type: array
+                items:
+                  type: string
+                  pattern: "^9\\.[0-9]{1,3}\\.[0-9]{1,3}([-~+.a-z][-~+.0-9A-Za-z_]{0,32})?$"
+                  maxLength: 48
+                maxItems: 16
+                x-kubernetes-list-type: set
             required:
             - primary
             - dr

@@ -270,6 +270,18 @@ components:
         failoversAtOnce: {type: integer, description: Running failovers.}
         eventBytesPerSecond: {type: integer, description: 'Bytes per second written to its topics, rounded up to a power of two.'}
     AllowedCidrs: {type: array, maxItems: 64, uniqueItems: true, items: {$ref: '#/components/schemas/Cidr'}}
+    AcceptedDrbdVersions:
+      type: array
+      maxItems: 16
+      uniqueItems: true
+      items:
+        type: string
+        maxLength: 48
+        pattern: '^9\.[0-9]{1,3}\.[0-9]{1,3}([-~+.a-z][-~+.0-9A-Za-z_]{0,32})?$'
+        x-rule: be one version of DRBD 9, such as 9.3.3
+      description: >-
+        DRBD versions to use although they can lose acknowledged writes. A new deployment does not become Active on such a
+        version unless it is listed here.
     PlatformSite:
       type: boolean
       description: >-
@@ -294,6 +306,7 @@ components:
         automaticDelaySeconds: {type: integer, minimum: 60, maximum: 86400}
         taintPolicy: {type: string, enum: [Remove, Tolerate], default: Remove}
         drbdActions: {type: string, enum: [Agent, Manual], description: Whether node agents or an operator run DRBD recovery commands. Defaults to Manual.}
+        acceptedDrbdVersions: {$ref: '#/components/schemas/AcceptedDrbdVersions'}
         historyLimit: {type: integer, minimum: 1, maximum: 100000, default: 500, description: The number of finished Failovers to keep.}
         isolation: {type: string, enum: [pooled, dedicated], default: pooled}
         namespaces: {$ref: '#/components/schemas/Namespaces'}
@@ -311,6 +324,7 @@ components:
         automaticDelaySeconds: {type: integer, minimum: 60, maximum: 86400}
         taintPolicy: {type: string, enum: [Remove, Tolerate]}
         drbdActions: {type: string, enum: [Agent, Manual]}
+        acceptedDrbdVersions: {$ref: '#/components/schemas/AcceptedDrbdVersions'}
         historyLimit: {type: integer, minimum: 1, maximum: 100000}
         namespaces: {$ref: '#/components/schemas/Namespaces'}
         storageClassMappings: {$ref: '#/components/schemas/Mappings'}
@@ -365,6 +379,7 @@ components:
         failureResponse: {type: string}
         taintPolicy: {type: string}
         drbdActions: {type: string, description: Manual if not set.}
+        acceptedDrbdVersions: {$ref: '#/components/schemas/AcceptedDrbdVersions'}
         historyLimit: {type: integer, description: All finished Failovers are kept if not set.}
         isolation: {type: string}
         namespaces: {type: array, items: {type: string}}

@@ -127,7 +127,15 @@ public record ProtectionZoneSpec(
                 "self.all(m, self.exists_one(n, n.primary.network == m.primary.network)"
                     + " && self.exists_one(n, n.dr.network == m.dr.network))",
             message = "each network can be in only one mapping")
-        @Nullable List<NetworkMapping> networkMappings) {
+        @Nullable List<NetworkMapping> networkMappings,
+    @Schema(
+            value =
+                "DRBD versions to use although they can lose acknowledged writes, such as 9.3.3. A new deployment does not become Active on such a version unless it is listed here.",
+            pattern = "^9\\.[0-9]{1,3}\\.[0-9]{1,3}([-~+.a-z][-~+.0-9A-Za-z_]{0,32})?$",
+            maxLength = 48,
+            maxItems = 16,
+            distinct = true)
+        @Nullable List<String> acceptedDrbdVersions) {
 
   /** The {@code drbdActions} with which node agents run DRBD commands. */
   public static final String AGENT = "Agent";
@@ -163,6 +171,7 @@ public record ProtectionZoneSpec(
         drbdActions,
         null,
         null,
+        null,
         null);
   }
 
@@ -188,6 +197,7 @@ public record ProtectionZoneSpec(
         drbdTaints,
         storageClassMappings,
         timeouts,
+        null,
         null,
         null,
         null,

@@ -87,6 +87,13 @@ final class CreateDeploymentCommand implements Callable<Integer> {
   private @Nullable String storageModel;
 
   @Option(
+      names = "--accept-drbd-version",
+      paramLabel = "VERSION",
+      description =
+          "Use this DRBD version although it can lose acknowledged writes. Repeat the option for several versions.")
+  private @Nullable List<String> acceptedDrbdVersions;
+
+  @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
       description = "Read the deployment from a JSON or YAML file, which can set every API field.")
@@ -194,7 +201,15 @@ final class CreateDeploymentCommand implements Callable<Integer> {
   }
 
   private JsonNode createFrom(Path path) {
-    if (Stream.of(primary, dr, namespaces, allowedCidrs, failureResponse, drbdActions, storageModel)
+    if (Stream.of(
+            primary,
+            dr,
+            namespaces,
+            allowedCidrs,
+            failureResponse,
+            drbdActions,
+            storageModel,
+            acceptedDrbdVersions)
         .anyMatch(Objects::nonNull)) {
       throw new UsageError(
           "--file cannot be combined with other deployment options. Set them in the file");
@@ -236,6 +251,9 @@ final class CreateDeploymentCommand implements Callable<Integer> {
     }
     if (allowedCidrs != null) {
       allowedCidrs.forEach(manifest.withArray("/allowedCidrs")::add);
+    }
+    if (acceptedDrbdVersions != null) {
+      acceptedDrbdVersions.forEach(manifest.withArray("/acceptedDrbdVersions")::add);
     }
     if (failureResponse != null) {
       manifest.put("failureResponse", failureResponse);

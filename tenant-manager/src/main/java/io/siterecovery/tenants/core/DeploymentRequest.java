@@ -34,7 +34,8 @@ public record DeploymentRequest(
     @Nullable Limits limits,
     @Nullable Boolean platformSite,
     @Nullable String drbdActions,
-    @Nullable Integer historyLimit) {
+    @Nullable Integer historyLimit,
+    @Nullable List<String> acceptedDrbdVersions) {
 
   /**
    * Applies to new deployments only. Existing ones keep their full history until they set a limit.
@@ -81,7 +82,8 @@ public record DeploymentRequest(
         limits,
         platformSite,
         drbdActions,
-        historyLimit);
+        historyLimit,
+        acceptedDrbdVersions);
   }
 
   /** The request as JSON, including its kubeconfigs, for the Secret that stores it. */
@@ -107,6 +109,7 @@ public record DeploymentRequest(
         .storageClassMappings(storageClassMappings)
         .timeouts(timeouts)
         .drbdActions(drbdActions)
+        .acceptedDrbdVersions(acceptedDrbdVersions)
         .historyLimit(historyLimit == null ? DEFAULT_HISTORY_LIMIT : historyLimit)
         .build();
   }

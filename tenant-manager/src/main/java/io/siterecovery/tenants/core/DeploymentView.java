@@ -82,6 +82,7 @@ public final class DeploymentView {
           "automaticDelaySeconds",
           "taintPolicy",
           "drbdActions",
+          "acceptedDrbdVersions",
           "historyLimit",
           "namespaces",
           "storageClassMappings",

@@ -332,6 +332,7 @@ class InterruptedOnboardingIT {
         null,
         null,
         null,
+        null,
         null);
   }
 
