@@ -3,8 +3,11 @@ package io.siterecovery.sandbox.kubernetes.admission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.sandbox.kubernetes.api.ApiResource;
+import io.siterecovery.sandbox.kubernetes.auth.AccessRequest;
+import io.siterecovery.sandbox.kubernetes.auth.RoleAuthorizer;
 import io.siterecovery.sandbox.kubernetes.cel.CelFailure;
 import io.siterecovery.sandbox.kubernetes.cel.Expression;
+import io.siterecovery.sandbox.kubernetes.cel.ResourceCheck;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import java.util.AbstractMap;
 import java.util.ArrayList;
@@ -13,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a write against one policy with one parameter object. */
@@ -32,6 +36,26 @@ final class Evaluation {
     inputs.put("params", Expression.value(params));
     inputs.put("namespaceObject", Expression.value(namespaceObject));
     inputs.put("variables", new Variables());
+  }
+
+  /** Lets the policy ask what else the requester may do with the object. */
+  Evaluation authorizing(Attributes write, RoleAuthorizer roles) {
+    ApiResource kind = write.resource();
+    BiPredicate<String, String> allows =
+        (verb, subresource) ->
+            roles.allows(
+                write.user(),
+                new AccessRequest(
+                    verb,
+                    kind.group(),
+                    kind.plural(),
+                    subresource,
+                    write.namespace(),
+                    write.name(),
+                    ""));
+    inputs.put(
+        "authorizer", Map.of("requestResource", new ResourceCheck(write.subresource(), allows)));
+    return this;
   }
 
   /** Returns all faults in the policy's order; none if a match condition does not hold. */

@@ -24,7 +24,8 @@ record Policy(
     List<Validation> validations) {
 
   static final Set<String> INPUTS =
-      Set.of("object", "oldObject", "request", "params", "namespaceObject", "variables");
+      Set.of(
+          "object", "oldObject", "request", "params", "namespaceObject", "variables", "authorizer");
 
   /** An entry of {@code validations}. */
   record Validation(

@@ -8,6 +8,7 @@ import io.siterecovery.sandbox.kubernetes.api.ApiError;
 import io.siterecovery.sandbox.kubernetes.api.ApiResource;
 import io.siterecovery.sandbox.kubernetes.api.FieldError;
 import io.siterecovery.sandbox.kubernetes.api.Selector;
+import io.siterecovery.sandbox.kubernetes.auth.RoleAuthorizer;
 import io.siterecovery.sandbox.kubernetes.json.Json;
 import io.siterecovery.sandbox.kubernetes.store.ObjectStore;
 import io.siterecovery.sandbox.kubernetes.store.ObjectTable;
@@ -30,6 +31,7 @@ public final class ValidatingPolicies {
   private final BoundPolicies<Rule> bound;
   private final ObjectTable namespaces;
   private final Supplier<ApiCatalog> catalog;
+  private final RoleAuthorizer roles;
 
   private volatile @Nullable Parsed lastParam;
   private final ConfigMapCache configMaps;
@@ -43,7 +45,9 @@ public final class ValidatingPolicies {
       ObjectTable policies,
       ObjectTable bindings,
       ObjectTable namespaces,
-      Supplier<ApiCatalog> catalog) {
+      Supplier<ApiCatalog> catalog,
+      RoleAuthorizer roles) {
+    this.roles = roles;
     this.store = store;
     this.bound =
         new BoundPolicies<>(
@@ -123,7 +127,9 @@ public final class ValidatingPolicies {
 
   private List<Evaluation.Denial> denials(Rule rule, Attributes write, JsonNode namespaceObject) {
     if (!rule.policy().hasParams()) {
-      return new Evaluation(rule.policy(), write, namespaceObject, null).run();
+      return new Evaluation(rule.policy(), write, namespaceObject, null)
+          .authorizing(write, roles)
+          .run();
     }
     List<ObjectNode> params = params(rule, write);
     if (params == null) {
@@ -145,7 +151,10 @@ public final class ValidatingPolicies {
     }
     List<Evaluation.Denial> all = new ArrayList<>();
     for (ObjectNode param : params) {
-      all.addAll(new Evaluation(rule.policy(), write, namespaceObject, param).run());
+      all.addAll(
+          new Evaluation(rule.policy(), write, namespaceObject, param)
+              .authorizing(write, roles)
+              .run());
     }
     return all;
   }

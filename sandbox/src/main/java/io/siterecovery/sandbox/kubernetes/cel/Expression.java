@@ -50,6 +50,7 @@ public final class Expression {
     static final CelRuntime INSTANCE =
         CelRuntimeFactory.standardCelRuntimeBuilder()
             .setOptions(OPTIONS)
+            .addFunctionBindings(ResourceCheck.FUNCTIONS)
             .addLibraries(
                 CelExtensions.strings(),
                 CelExtensions.optional(),
@@ -172,6 +173,7 @@ public final class Expression {
         CelCompilerFactory.standardCelCompilerBuilder()
             .setOptions(OPTIONS)
             .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
+            .addFunctionDeclarations(ResourceCheck.DECLARATIONS)
             .addLibraries(
                 CelExtensions.strings(),
                 CelExtensions.optional(),

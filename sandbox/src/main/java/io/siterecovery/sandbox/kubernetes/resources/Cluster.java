@@ -52,6 +52,7 @@ public final class Cluster {
   public Cluster() {
     customResources = new CustomResources(store);
     namespaces = store.table("namespaces", List.of("status.phase"));
+    authorizer = new RoleAuthorizer(store);
     policies =
         new ValidatingPolicies(
             store,
@@ -59,7 +60,8 @@ public final class Cluster {
             store.table(
                 "validatingadmissionpolicybindings.admissionregistration.k8s.io", List.of()),
             namespaces,
-            this::catalog);
+            this::catalog,
+            authorizer);
     mutations =
         new MutatingPolicies(
             store,
@@ -68,7 +70,6 @@ public final class Cluster {
     deleter = new Deleter(this);
     writer = new Writer(this);
     reader = new Reader(this);
-    authorizer = new RoleAuthorizer(store);
     tokens =
         new ServiceAccountTokens(
             store,
