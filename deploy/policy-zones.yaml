@@ -1,5 +1,4 @@
-# For the quorum cluster, Kubernetes 1.30 or later. Kubernetes deletes an object whose owners do not exist, so a tenant
-# administrator who could add an owner to a ProtectionZone could remove the deployment without the delete permission.
+# For the quorum cluster. A tenant administrator may edit the ProtectionZone, and RBAC cannot exclude single fields.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -12,7 +11,35 @@ spec:
         apiVersions: ["*"]
         operations: [UPDATE]
         resources: [protectionzones]
+  variables:
+    - name: isPlatform
+      expression: authorizer.requestResource.subresource('terms').check('update').allowed()
+    - name: mayRemove
+      expression: authorizer.requestResource.check('delete').allowed()
   validations:
+    # The control plane can read the Secrets and stop the VMs of every namespace that is listed. No list means all.
+    - expression: >-
+        !has(oldObject.spec.namespaces) || object.spec.?namespaces == oldObject.spec.?namespaces || variables.isPlatform
+        || has(object.spec.namespaces) && object.spec.namespaces.all(name, name in oldObject.spec.namespaces)
+      reason: Forbidden
+      message: only a platform administrator can give a deployment more namespaces
+    - expression: >-
+        (!has(object.spec.primary.clusterId) || object.spec.primary.?clusterId == oldObject.spec.primary.?clusterId)
+        && (!has(object.spec.dr.clusterId) || object.spec.dr.?clusterId == oldObject.spec.dr.?clusterId)
+        || variables.isPlatform
+      reason: Forbidden
+      message: only a platform administrator can change the cluster of a site, with pgctl deployment replace-site
+    # These decide what the deletion of the ProtectionZone does, and whether it ends.
+    - expression: >-
+        object.metadata.?finalizers == oldObject.metadata.?finalizers
+        && ['siterecovery.trilio.io/force-removal', 'siterecovery.trilio.io/remove-namespace'].all(key,
+        object.metadata.?annotations[?key] == oldObject.metadata.?annotations[?key])
+        || variables.mayRemove
+      reason: Forbidden
+      message: >-
+        only a platform administrator can change the finalizers of a ProtectionZone, or its annotations force-removal
+        and remove-namespace
+    # Kubernetes deletes an object whose owners do not exist.
     - expression: >-
         !has(object.metadata.ownerReferences) || has(oldObject.metadata.ownerReferences)
         && object.metadata.ownerReferences.all(owner, owner in oldObject.metadata.ownerReferences)

@@ -55,6 +55,10 @@ rules:
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectionzones]
     verbs: [get, list, watch, create, patch, delete]
+  # policy-zones.yaml requires this for a change of the namespaces or the clusters.
+  - apiGroups: [siterecovery.trilio.io]
+    resources: [protectionzones/terms]
+    verbs: [update]
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectionzones/status]
     verbs: [patch]

@@ -5,4 +5,4 @@ type: application
 # Both versions are generated from the revision in pom.xml.
 version: 0.3.0
 appVersion: 0.3.0
-kubeVersion: ">=1.28.0-0"
+kubeVersion: ">=1.30.0-0"

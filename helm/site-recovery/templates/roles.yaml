@@ -7,12 +7,10 @@
 {{ include "site-recovery.roles" (dict "root" . "file" "files/roles/rbac-tenant-manager.yaml") }}
 ---
 {{ include "site-recovery.roles" (dict "root" . "file" "files/roles/rbac-people.yaml") }}
-{{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
 ---
 {{ .Files.Get "files/roles/policy-orders.yaml" }}
 ---
 {{ .Files.Get "files/roles/policy-zones.yaml" }}
-{{- end }}
 {{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" }}
 ---
 {{ .Files.Get "files/roles/policy-orders-of-all.yaml" }}

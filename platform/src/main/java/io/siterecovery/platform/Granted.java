@@ -2,6 +2,7 @@ package io.siterecovery.platform;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DnsRegistry;
 import io.siterecovery.model.DnsSuffixes;
@@ -188,27 +189,22 @@ public record Granted(
     }
   }
 
+  /**
+   * A mistake here sets no limit, because it must not keep the deployment from failing over. The
+   * tenant-manager reports it.
+   */
   private static JsonNode limits(String text) {
     try {
-      JsonNode read = KubernetesJson.mapper().readTree(text);
-      if (read != null && read.isObject()) {
-        return read;
-      }
+      return KubernetesJson.mapper().readTree(text);
     } catch (JsonProcessingException e) {
-      // Reported below, like other values that are not an object.
+      return MissingNode.getInstance();
     }
-    throw new IllegalArgumentException("annotation " + ApiGroups.LIMITS + ": not a JSON object");
   }
 
   private static OptionalInt number(JsonNode limits, String name) {
     JsonNode value = limits.path(name);
-    if (value.isMissingNode() || value.isNull()) {
-      return OptionalInt.empty();
-    }
-    if (!value.canConvertToInt() || value.asInt() < 0) {
-      throw new IllegalArgumentException(
-          "annotation " + ApiGroups.LIMITS + ": " + name + " must be a non-negative integer");
-    }
-    return OptionalInt.of(value.asInt());
+    return value.canConvertToInt() && value.asInt() >= 0
+        ? OptionalInt.of(value.asInt())
+        : OptionalInt.empty();
   }
 }

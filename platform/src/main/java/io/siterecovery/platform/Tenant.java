@@ -4,18 +4,30 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.model.ProtectionZoneSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A deployment: one primary and one DR cluster, and the namespace {@code dr-<name>} on the quorum
  * cluster. The code calls it tenant, because a Deployment is something else in Kubernetes.
+ *
+ * @param foreignSites ids of other deployments' clusters, which its API servers must not claim
  */
-public record Tenant(String name, String namespace, ProtectionZoneSpec zone, Granted granted) {
+public record Tenant(
+    String name,
+    String namespace,
+    ProtectionZoneSpec zone,
+    Granted granted,
+    Set<String> foreignSites) {
 
   /** The prefix of deployment namespaces on the quorum cluster. */
   private static final String QUORUM = "dr-";
 
   public Tenant(String name, String namespace, ProtectionZoneSpec zone) {
     this(name, namespace, zone, Granted.WITHOUT_LIMITS);
+  }
+
+  public Tenant(String name, String namespace, ProtectionZoneSpec zone, Granted granted) {
+    this(name, namespace, zone, granted, Set.of());
   }
 
   /** The canonical name of the primary cluster. */

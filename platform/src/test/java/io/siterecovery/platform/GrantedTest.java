@@ -33,10 +33,8 @@ class GrantedTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "[]", "3", "{", "{\"groups\": -1}", "{\"groups\": \"3\"}", "null"})
-  void invalid_limits_are_reported_with_their_annotation(String text) {
-    assertThatThrownBy(() -> Granted.read(Map.of(ApiGroups.LIMITS, text)))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(ApiGroups.LIMITS);
+  void invalid_limits_do_not_stop_the_deployment(String text) {
+    assertThat(Granted.read(Map.of(ApiGroups.LIMITS, text))).isEqualTo(Granted.WITHOUT_LIMITS);
   }
 
   @Test

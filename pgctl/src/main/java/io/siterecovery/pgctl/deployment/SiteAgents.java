@@ -60,6 +60,7 @@ record SiteAgents(Installation installation, JsonNode pod) {
                         "%s has no credential for the node agents of %s (Secret %s/%s). Create a deployment with that site first, or check the tenant-manager's log"
                             .formatted(
                                 quorum.api().name(), clusterName(), quorum.namespace(), name)));
+    SiteIdentity.verify(quorum.api(), installation.api(), variable("SITE_ID"));
     ObjectNode copy = original.deepCopy();
     copy.retain("apiVersion", "kind", "type", "data");
     copy.putObject("metadata").put("name", secretName());

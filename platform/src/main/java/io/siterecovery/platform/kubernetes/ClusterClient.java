@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -99,6 +100,10 @@ final class ClusterClient extends KubernetesCluster {
     if (expectedUid != null) {
       identification.expect(expectedUid);
     }
+  }
+
+  void exclude(Set<String> sites) {
+    identification.exclude(sites);
   }
 
   private static String server(Kubeconfig kubeconfig) {

@@ -1,9 +1,11 @@
 package io.siterecovery.platform.kubernetes;
 
+import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.KubernetesCluster;
 import io.siterecovery.platform.ServiceClient;
+import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.flowcontrol.ClusterCallLimiters;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
 import io.siterecovery.platform.kubernetes.transport.UrlClient;
@@ -47,6 +49,27 @@ public final class ClusterClients implements KubernetesCluster.Factory {
       String tenant,
       @Nullable AddressRules addresses) {
     return client(vertx, name, kubeconfig, deadline, expectedUid, limiter(tenant), addresses);
+  }
+
+  /** Creates the client of one of a tenant's sites. */
+  public KubernetesCluster ofSite(
+      Vertx vertx,
+      Tenant tenant,
+      ProtectionZoneSpec.Site site,
+      Kubeconfig kubeconfig,
+      Duration deadline,
+      AddressRules addresses) {
+    ClusterClient client =
+        client(
+            vertx,
+            site.name(),
+            kubeconfig,
+            deadline,
+            site.clusterId(),
+            limiter(tenant.name()),
+            addresses.granting(tenant.granted()));
+    client.exclude(tenant.foreignSites());
+    return client;
   }
 
   /** Creates the clients of services that a tenant with these address rules names by URL. */

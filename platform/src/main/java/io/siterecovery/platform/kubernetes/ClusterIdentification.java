@@ -10,6 +10,7 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.flowcontrol.TenantCallLimiter;
 import io.siterecovery.platform.kubernetes.transport.ApiResponses;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class ClusterIdentification {
   private final ApiCalls calls;
   private final TenantCallLimiter limiter;
   private final Reflectors reflectors;
+  private volatile Set<String> excluded = Set.of();
   private volatile @Nullable String siteId;
   private volatile @Nullable ClusterIdentity identity;
 
@@ -37,6 +39,11 @@ final class ClusterIdentification {
     if (uid.length() >= SiteIds.LENGTH) {
       setSite(uid.substring(0, SiteIds.LENGTH));
     }
+  }
+
+  /** Refuses a server that claims to be one of these clusters. */
+  void exclude(Set<String> sites) {
+    excluded = sites;
   }
 
   private void setSite(String site) {
@@ -71,18 +78,23 @@ final class ClusterIdentification {
     return result.thenApply(
         found -> {
           String expected = siteId;
-          boolean wrong = expected != null && !expected.equals(found.siteId());
+          boolean wrong =
+              expected == null
+                  ? excluded.contains(found.siteId())
+                  : !expected.equals(found.siteId());
           calls.setWrongCluster(wrong);
           if (wrong) {
             reflectors.breakStreams();
             throw new KubernetesFailure(
                 Reason.WRONG_CLUSTER,
                 0,
-                "expected cluster "
-                    + expected
-                    + "… but found "
-                    + found.siteId()
-                    + "; to replace a lost cluster with a new one, run pgctl deployment replace-site");
+                expected == null
+                    ? "the API server claims to be a cluster of another deployment, and has not been verified; to find out why, run pgctl deployment preflight"
+                    : "expected cluster "
+                        + expected
+                        + "… but found "
+                        + found.siteId()
+                        + "; to replace a lost cluster with a new one, run pgctl deployment replace-site");
           }
           setSite(found.siteId());
           identity = found;

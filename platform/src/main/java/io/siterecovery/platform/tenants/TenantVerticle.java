@@ -255,14 +255,13 @@ public final class TenantVerticle extends VerticleBase {
   private KubernetesCluster connect(Kubeconfig kubeconfig, ProtectionZoneSpec.Site site) {
     return environment
         .clients()
-        .of(
+        .ofSite(
             vertx,
-            site.name(),
+            tenant,
+            site,
             kubeconfig,
             environment.kubernetesDeadline(),
-            site.clusterId(),
-            tenant.name(),
-            environment.addresses().granting(tenant.granted()));
+            environment.addresses());
   }
 
   private GenericKubernetesResource secret(KubernetesCluster quorum, String secretName)

@@ -52,6 +52,7 @@ public final class Tenants {
   private final Map<String, Map<String, GenericKubernetesResource>> zones = new HashMap<>();
   private final NamespaceAllocator allocator = new NamespaceAllocator();
   private final DnsDomains domains = new DnsDomains();
+  private final VerifiedClusters clusters = new VerifiedClusters();
   private final Map<String, String> faults = new ConcurrentHashMap<>();
   private final Map<String, TenantSupervisor> running = new ConcurrentHashMap<>();
   private final List<Watch> watches = new ArrayList<>();
@@ -244,7 +245,12 @@ public final class Tenants {
     }
     Granted granted = Granted.read(policy);
     Tenant tenant =
-        new Tenant(deployment, namespace, allocator.allocate(namespace, requested), granted);
+        new Tenant(
+            deployment,
+            namespace,
+            allocator.allocate(namespace, requested),
+            granted,
+            clusters.foreignTo(namespace, requested));
     tenant
         .fault()
         .ifPresent(
@@ -320,10 +326,12 @@ public final class Tenants {
 
     private void set(String name, @Nullable NamespaceSettings own, boolean affectsOthers) {
       NamespaceSettings before = own == null ? settings.remove(name) : settings.put(name, own);
+      boolean clustersChanged =
+          clusters.update(name, own == null ? null : own.granted().get(ApiGroups.REPLACED_SITES));
       if (!Objects.equals(before, own)) {
         zonesChanged(name);
       }
-      if (affectsOthers) {
+      if (affectsOthers || clustersChanged) {
         updateAll();
       }
     }

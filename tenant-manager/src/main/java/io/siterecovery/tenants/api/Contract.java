@@ -62,6 +62,11 @@ final class Contract {
     }
   }
 
+  static RequestSchema schema(String name) {
+    JsonNode document = document();
+    return new RequestSchema(document, document.at("/components/schemas").path(name));
+  }
+
   static List<Operation> operations() {
     JsonNode document = document();
     List<Operation> operations = new ArrayList<>();

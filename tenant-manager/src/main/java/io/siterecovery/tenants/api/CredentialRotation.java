@@ -58,8 +58,17 @@ final class CredentialRotation {
     SecretText sent = SecretText.of(body.path("kubeconfig").asText(""));
     RequestBody.checkKubeconfig(sent, "/kubeconfig");
     SecretText kubeconfig = RequestBody.reduced(sent);
+    if (!checks.keepsAddress(name, role, kubeconfig)
+        && !callers.isAllowed(caller, Access.SET_POLICY, Optional.of(name))) {
+      throw new Problem(
+          Kind.FORBIDDEN,
+          "the kubeconfig has another server or tls-server-name than the current one; only"
+              + " platform administrators may change the address of a site",
+          "/kubeconfig",
+          List.of());
+    }
     List<String> faults =
-        checks.validate(zone, role, kubeconfig, known.policy(name)).stream()
+        checks.validate(name, zone, role, kubeconfig, known.policy(name)).stream()
             .filter(finding -> finding.outcome() == OnboardingPreflight.Outcome.FAILED)
             .filter(finding -> finding.check().isAboutCredential())
             .map(finding -> finding.check().word() + ": " + finding.message())

@@ -56,7 +56,8 @@ final class DeploymentCreation {
     if (earlier.isPresent()) {
       return earlier.get();
     }
-    refuseUnusable(request);
+    DeploymentValidation.check(body);
+    checkKubeconfigs(request);
     DeploymentRequest stored = request.withKubeconfigs(RequestBody::reduced);
     Optional<JsonNode> namespace =
         quorum.get(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(request.name()));
@@ -107,25 +108,9 @@ final class DeploymentCreation {
         .orElse("");
   }
 
-  private void refuseUnusable(DeploymentRequest request) {
-    RequestBody.checkRanges(request.allowedCidrs() == null ? List.of() : request.allowedCidrs());
-    String primary = request.clusters().primary().name();
-    if (primary.equals(request.clusters().dr().name())) {
-      throw new Problem(
-          Kind.INVALID,
-          "primary and dr must be different clusters, but both are named " + primary,
-          "/clusters/dr/name",
-          List.of());
-    }
+  private void checkKubeconfigs(DeploymentRequest request) {
     for (SiteRole role : SiteRole.values()) {
       String pointer = "/clusters/" + role.value();
-      if (request.clusters().of(role).name().equals("quorum")) {
-        throw new Problem(
-            Kind.INVALID,
-            "the name quorum is reserved for the quorum cluster",
-            pointer + "/name",
-            List.of());
-      }
       SecretText kubeconfig = request.clusters().of(role).kubeconfig();
       RequestBody.checkKubeconfig(kubeconfig, pointer + "/kubeconfig");
       checks

@@ -144,10 +144,15 @@ final class DeploymentsApi {
     TenantPolicy before = DeploymentReconciler.policyOf(namespace);
     TenantPolicy after = changed(before, spec);
     spec.remove(POLICY_FIELDS);
+    refuseMoreNamespaces(caller, name, zone, spec);
+    DeploymentValidation.check(DeploymentValidation.settings(zone, after).setAll(spec));
     refuseForeignNamespaces(zone, spec);
-    if (!after.equals(before)) {
-      Manifests.Manifest made = Manifests.namespace(name, after);
-      quorum.merge(ResourceKind.NAMESPACE, "", made.name(), made.object());
+    if (changesPolicy) {
+      quorum.merge(
+          ResourceKind.NAMESPACE,
+          "",
+          Manifests.namespaceOf(name),
+          after.patch(body.propertyStream().map(Map.Entry::getKey).toList()));
     }
     if (!spec.isEmpty()) {
       ObjectNode patch = KubernetesJson.mapper().createObjectNode();
@@ -193,7 +198,7 @@ final class DeploymentsApi {
     if (force) {
       annotations.put(DeploymentReconciler.FORCE_REMOVAL, "true");
     } else if (!zone.at("/metadata/deletionTimestamp").isTextual()) {
-      // A tenant administrator may have set it beforehand.
+      // It may have been set beforehand, for another occasion.
       annotations.putNull(DeploymentReconciler.FORCE_REMOVAL);
     }
     return patch;
@@ -203,8 +208,16 @@ final class DeploymentsApi {
     JsonNode zone = known.zone(name);
     TenantPolicy terms = known.policy(name);
     Map<SiteRole, List<Finding>> findings = checks.preflight(name, zone, terms);
+    Optional<String> invalid =
+        known
+            .all()
+            .namespace(name)
+            .flatMap(namespace -> DeploymentValidation.fault(zone, namespace))
+            .or(() -> known.all().refusal(zone));
     ObjectNode response = ResourceJson.mapper().createObjectNode();
-    response.put("passed", findings.values().stream().allMatch(OnboardingPreflight::passed));
+    response.put(
+        "passed",
+        invalid.isEmpty() && findings.values().stream().allMatch(OnboardingPreflight::passed));
     var clusters = response.putArray("clusters");
     findings.forEach(
         (role, found) -> {
@@ -212,6 +225,12 @@ final class DeploymentsApi {
           cluster.put("name", zone.path("spec").path(role.value()).path("name").asText());
           cluster.put("role", role.value());
           var list = cluster.putArray("findings");
+          invalid.ifPresent(
+              why ->
+                  list.addObject()
+                      .put("check", "settings")
+                      .put("outcome", "failed")
+                      .put("message", why));
           found.forEach(finding -> list.add(json(finding)));
         });
     return response;
@@ -234,6 +253,23 @@ final class DeploymentsApi {
     return known.afterWrite(name);
   }
 
+  /** The rule of policy-zones.yaml, which sees only the tenant-manager as the writer. */
+  private void refuseMoreNamespaces(Caller caller, String name, JsonNode zone, JsonNode change) {
+    List<JsonNode> listed = zone.at("/spec/namespaces").valueStream().toList();
+    Optional<JsonNode> added =
+        change.path("namespaces").valueStream().filter(one -> !listed.contains(one)).findFirst();
+    if (!listed.isEmpty()
+        && added.isPresent()
+        && !callers.isAllowed(caller, Access.SET_POLICY, Optional.of(name))) {
+      throw new Problem(
+          Kind.FORBIDDEN,
+          "only platform administrators may give a deployment more namespaces; ask one to add "
+              + added.get().asText(),
+          "/namespaces",
+          List.of());
+    }
+  }
+
   private void refuseForeignNamespaces(JsonNode zone, ObjectNode change) {
     if (!change.has("namespaces")) {
       return;
@@ -254,7 +290,6 @@ final class DeploymentsApi {
     if (change.has("allowedCidrs")) {
       cidrs.clear();
       change.path("allowedCidrs").forEach(one -> cidrs.add(one.asText()));
-      RequestBody.checkRanges(cidrs);
     }
     Limits limits =
         change.has("limits")

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.MalformedResource;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.SecretText;
-import io.siterecovery.platform.AddressRules.Cidr;
 import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigWriter;
@@ -20,17 +19,6 @@ final class RequestBody {
     } catch (MalformedResource e) {
       throw new Problem(
           Kind.INVALID, String.valueOf(e.getMessage()), e.path().replace('.', '/'), List.of());
-    }
-  }
-
-  static void checkRanges(List<String> ranges) {
-    for (int i = 0; i < ranges.size(); i++) {
-      try {
-        Cidr.parse(ranges.get(i));
-      } catch (IllegalArgumentException e) {
-        throw new Problem(
-            Kind.INVALID, String.valueOf(e.getMessage()), "/allowedCidrs/" + i, List.of());
-      }
     }
   }
 

@@ -116,6 +116,16 @@ final class RequestSchema {
     validate(body, Field.BODY);
   }
 
+  /** Like {@link #validateBody}, for an object that may lack fields and have others. */
+  void validateKnownFields(JsonNode object) {
+    properties.forEach(
+        (key, property) -> {
+          if (object.has(key)) {
+            property.validate(object.get(key), Field.BODY.child(key));
+          }
+        });
+  }
+
   /**
    * @throws Problem with the parameter, its value and the rule
    */

@@ -141,6 +141,7 @@ public final class TenantManager extends VerticleBase {
             quorumCluster,
             access,
             checks,
+            DeploymentValidation::fault,
             configuration,
             metrics,
             clock);

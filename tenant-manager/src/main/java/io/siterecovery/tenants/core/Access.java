@@ -12,7 +12,7 @@ public enum Access {
   CREATE("create", ""),
   VIEW("get", ""),
   CHANGE("patch", ""),
-  /** Change the tenant policy: isolation, allowed addresses and limits. */
+  /** Change the tenant policy: isolation, addresses, namespaces and limits. */
   SET_POLICY("update", "terms"),
   REMOVE("delete", ""),
   ROTATE("update", "credentials"),

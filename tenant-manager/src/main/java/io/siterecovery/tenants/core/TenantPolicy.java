@@ -1,8 +1,10 @@
 package io.siterecovery.tenants.core;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceJson;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,12 @@ public record TenantPolicy(
     boolean platformSite) {
 
   static final String PROTOCOL = ApiGroups.PROTOCOL;
+
+  private static final Map<String, String> ANNOTATIONS =
+      Map.of(
+          "allowedCidrs", ApiGroups.ALLOWED_CIDRS,
+          "limits", ApiGroups.LIMITS,
+          "platformSite", ApiGroups.PLATFORM_SITE);
 
   /** The policy of a deployment whose Namespace has not been read yet. */
   public static final TenantPolicy DEFAULT =
@@ -72,6 +80,26 @@ public record TenantPolicy(
       annotations.put(ApiGroups.PLATFORM_SITE, "true");
     }
     return annotations;
+  }
+
+  /**
+   * The merge patch that stores some fields of this policy on a Namespace. It leaves the rest
+   * alone, because a Namespace from Git has no limits unless it says so, and must not become ours
+   * to delete.
+   */
+  public ObjectNode patch(Collection<String> fields) {
+    ObjectNode patch = ResourceJson.mapper().createObjectNode();
+    if (fields.contains("isolation")) {
+      labels().forEach(patch.withObject("/metadata/labels")::put);
+    }
+    Map<String, String> stored = annotations();
+    ANNOTATIONS.forEach(
+        (field, annotation) -> {
+          if (fields.contains(field)) {
+            patch.withObject("/metadata/annotations").put(annotation, stored.get(annotation));
+          }
+        });
+    return patch;
   }
 
   private static Limits limits(@Nullable String json) {

@@ -133,7 +133,7 @@ public record ClusterChecks(
       String deployment, JsonNode zone, SiteRole role, TenantPolicy terms) {
     String site = zone.path("spec").path(role.value()).path("name").asText();
     return kubeconfig(deployment, role)
-        .map(text -> of(site, text, terms))
+        .map(text -> of(deployment, site, text, terms))
         .orElse(new Rejected("the Secret " + role.kubeconfigSecret() + " is missing"));
   }
 
@@ -189,9 +189,14 @@ public record ClusterChecks(
 
   /** Checks one cluster with a new kubeconfig. */
   public List<Finding> validate(
-      JsonNode zone, SiteRole role, SecretText kubeconfig, TenantPolicy terms) {
+      String deployment, JsonNode zone, SiteRole role, SecretText kubeconfig, TenantPolicy terms) {
     JsonNode site = zone.path("spec").path(role.value());
-    return evaluate(of(site.path("name").asText(), kubeconfig, terms), site, zone);
+    return evaluate(of(deployment, site.path("name").asText(), kubeconfig, terms), site, zone);
+  }
+
+  /** Whether a kubeconfig leads to the address that a site has now. */
+  public boolean keepsAddress(String deployment, SiteRole role, SecretText kubeconfig) {
+    return new SiteAddresses(quorum).has(deployment, role, kubeconfig);
   }
 
   /** Why a kubeconfig is rejected before connecting to its cluster; empty if it can be tried. */
@@ -242,7 +247,7 @@ public record ClusterChecks(
     return observedUids.getOrDefault(deployment, Map.of());
   }
 
-  InspectionResult of(String name, SecretText kubeconfig, TenantPolicy terms) {
+  InspectionResult of(String deployment, String name, SecretText kubeconfig, TenantPolicy terms) {
     AddressRules rules;
     try {
       rules = rules(terms);
@@ -253,9 +258,17 @@ public record ClusterChecks(
     if (!(cluster instanceof Reachable reachable)) {
       return cluster;
     }
-    return !terms.platformSite() && isQuorum(reachable)
-        ? new Rejected("the kubeconfig points to the quorum cluster, which cannot be a site")
-        : reachable.with(agents.at(reachable.siteId()));
+    if (!terms.platformSite() && isQuorum(reachable)) {
+      return new Rejected("the kubeconfig points to the quorum cluster, which cannot be a site");
+    }
+    List<Agent> reporting = agents.at(reachable.siteId());
+    // Last, so that no other claim is accepted before the caller has remembered this one.
+    return new SiteAddresses(quorum)
+            .isCredible(deployment, kubeconfig, reachable.uid(), observedUids)
+        ? reachable.with(reporting)
+        : new Rejected(
+            "the API server claims to be a cluster that another deployment reaches at another"
+                + " address. Ask the platform administrator for that address, and use it in the kubeconfig");
   }
 
   private boolean isQuorum(Reachable cluster) {

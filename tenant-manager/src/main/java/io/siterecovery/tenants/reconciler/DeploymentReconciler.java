@@ -62,12 +62,18 @@ public final class DeploymentReconciler {
   public static final String FORCE_REMOVAL = Removals.FORCED;
   public static final String REMOVE_NAMESPACE = Removals.REMOVE_NAMESPACE;
 
+  /** Finds what is wrong with the settings of a deployment. */
+  public interface Validation {
+    Optional<String> fault(JsonNode zone, JsonNode namespace);
+  }
+
   private final Quorum quorum;
   private final KafkaAccess kafka;
   private final Credentials credentials;
   private final Deployments deployments;
   private final DeploymentRequests requests;
   private final ClusterChecks checks;
+  private final Validation validation;
   private final Clock clock;
   private final DeploymentQueue queue;
   private final ZoneWrites zones;
@@ -94,12 +100,14 @@ public final class DeploymentReconciler {
       Quorum quorum,
       KafkaAccess kafka,
       ClusterChecks checks,
+      Validation validation,
       Configuration configuration,
       MeterRegistry metrics,
       Clock clock) {
     this.quorum = quorum;
     this.kafka = kafka;
     this.checks = checks;
+    this.validation = validation;
     this.clock = clock;
     String namespace = configuration.onboarding().namespace();
     this.deployments = new Deployments(quorum.cluster(), namespace);
@@ -283,6 +291,8 @@ public final class DeploymentReconciler {
     JsonNode namespace = deployments.namespace(deployment).orElseThrow();
     TenantPolicy terms = policyOf(namespace);
     zones.addFinalizer(zone);
+    Optional<String> invalid = validation.fault(zone, namespace);
+    invalid.ifPresent(why -> zones.reportInvalid(zone, why));
     SiteRecords records = new SiteRecords(quorum);
     JsonNode stored = deployments.storedZone(deployment).orElse(zone);
     if (!SiteRecords.in(namespace).pin(stored).equals(stored)) {
@@ -317,7 +327,7 @@ public final class DeploymentReconciler {
         refusal.isEmpty()
             && ZoneProgress.isSettled(ZoneWrites.status(zone))
             && !kubeconfigs.areUnverified(deployment);
-    if (!settled && !check(deployment, zone, terms, refusal)) {
+    if (invalid.isEmpty() && !settled && !check(deployment, zone, terms, refusal)) {
       return Optional.of(RETRY_UNTIL_ACTIVE);
     }
     return Optional.ofNullable(nextCheck.get(deployment))

@@ -80,7 +80,7 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
     SiteRole role = request.role();
     TenantPolicy terms = DeploymentReconciler.policyOf(namespace);
     String site = zone.path("spec").path(role.value()).path("name").asText();
-    InspectionResult cluster = checks.of(site, request.kubeconfig(), terms);
+    InspectionResult cluster = checks.of(request.deployment(), site, request.kubeconfig(), terms);
     List<Finding> findings = checks.ofReplacement(request.deployment(), zone, role, cluster, terms);
     if (!(cluster instanceof Reachable candidate) || !OnboardingPreflight.passed(findings)) {
       return new Decision.Unsuitable(

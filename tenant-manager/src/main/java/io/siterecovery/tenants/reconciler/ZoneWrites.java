@@ -97,6 +97,13 @@ record ZoneWrites(Quorum quorum, Clock clock) {
     change(zone, (before, now) -> ZoneProgress.with(before, phase, observed, generation, now));
   }
 
+  void reportInvalid(JsonNode zone, String why) {
+    report(
+        zone,
+        ZoneProgress.phase(status(zone), false),
+        List.of(new Observed(ZoneProgress.PREFLIGHT, false, "InvalidSettings", why)));
+  }
+
   void change(
       JsonNode zone, BiFunction<ProtectionZoneStatus, Instant, ProtectionZoneStatus> change) {
     ProtectionZoneStatus before = status(zone);

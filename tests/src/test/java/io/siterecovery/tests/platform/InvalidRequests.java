@@ -74,6 +74,12 @@ final class InvalidRequests {
         List.of("10.0.0.0", "10.0.0.0/33", "localhost/8", "::/129", "x", "10.0.0.0/8 ")) {
       set("/allowedCidrs", JSON.arrayNode().add(range), "range " + range);
     }
+    set("/namespaces", JSON.arrayNode().add("kube-system"), "a namespace of Kubernetes");
+    set(
+        "/storageClassMappings",
+        JSON.arrayNode()
+            .add(JSON.objectNode().put("primaryStorageClass", "A B").put("drStorageClass", "b")),
+        "a class that cannot exist");
     set("/unknown", JSON.textNode("x"), "a field that is none");
     set("/clusters/primary/exec", JSON.textNode("x"), "a field that is none");
     set("/storageModel", JSON.textNode("ceph"), "another word");

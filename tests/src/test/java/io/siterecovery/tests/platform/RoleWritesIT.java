@@ -39,6 +39,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With the shipped roles and policies, no user acts in another's name or for the platform. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -93,8 +94,8 @@ class RoleWritesIT {
     }
     bind("platform-admin");
     String zone =
-        "{apiVersion: %s, kind: ProtectionZone, metadata: {name: prod}, spec: {primary: {name: east}, dr: {name: west}}}"
-            .formatted(ResourceKind.PROTECTION_ZONE.apiVersion());
+        "{apiVersion: %s, kind: ProtectionZone, metadata: {name: prod, finalizers: [%s]}, spec: {primary: {name: east}, dr: {name: west}, namespaces: [shop, web]}}"
+            .formatted(ResourceKind.PROTECTION_ZONE.apiVersion(), ApiGroups.DEPLOYMENT_FINALIZER);
     eventually(
         () ->
             write("platform-admin", "POST", path(ResourceKind.PROTECTION_ZONE), zone).code()
@@ -233,6 +234,36 @@ class RoleWritesIT {
     }
     assertThat(write("tenant-admin", "PATCH", ZONE, "{spec: {historyLimit: 5}}").code())
         .isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{spec: {namespaces: [shop, payroll]}}",
+        "{spec: {namespaces: null}}",
+        "{spec: {primary: {clusterId: cluster-of-another-tenant}}}",
+        "{spec: {dr: {clusterId: cluster-of-another-tenant}}}",
+        "{metadata: {annotations: {siterecovery.trilio.io/force-removal: 'true'}}}",
+        "{metadata: {annotations: {siterecovery.trilio.io/remove-namespace: 'true'}}}",
+        "{metadata: {finalizers: null}}",
+        "{metadata: {finalizers: [siterecovery.trilio.io/deployment, example.com/forever]}}"
+      })
+  void only_the_platform_extends_a_deployment_or_prepares_its_removal(String edit)
+      throws Exception {
+    assertThat(write("tenant-admin", "PATCH", ZONE + DRY_RUN, edit).text())
+        .contains("platform administrator");
+    assertThat(write("platform-admin", "PATCH", ZONE + DRY_RUN, edit).code()).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{spec: {namespaces: [web]}}",
+        "{spec: {namespaces: [web, shop]}}",
+        "{metadata: {annotations: {siterecovery.trilio.io/cordoned: audit}}}"
+      })
+  void a_tenant_administrator_edits_the_rest_of_the_zone(String edit) throws Exception {
+    assertThat(write("tenant-admin", "PATCH", ZONE + DRY_RUN, edit).code()).isEqualTo(200);
   }
 
   static List<ResourceKind> requests() {

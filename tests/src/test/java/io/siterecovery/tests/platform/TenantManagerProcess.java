@@ -11,6 +11,7 @@ import io.siterecovery.tenants.adapter.DeletionEvents;
 import io.siterecovery.tenants.adapter.Inspection;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
+import io.siterecovery.tenants.api.DeploymentValidation;
 import io.siterecovery.tenants.core.DeploymentRequest;
 import io.siterecovery.tenants.reconciler.ClusterChecks;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
@@ -121,6 +122,7 @@ final class TenantManagerProcess implements AutoCloseable {
             quorumCluster,
             kafka,
             checks,
+            DeploymentValidation::fault,
             configuration,
             new SimpleMeterRegistry(),
             clock);
