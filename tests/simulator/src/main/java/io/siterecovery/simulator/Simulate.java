@@ -87,14 +87,6 @@ public final class Simulate implements Callable<Integer> {
               + " faults that expose the bug are enabled.")
   private String mutant = "";
 
-  @SuppressWarnings("UnusedVariable") // Released flags stay accepted.
-  @Option(names = "--at-rest", description = "Deprecated; has no effect.")
-  private boolean atRest;
-
-  @SuppressWarnings("UnusedVariable")
-  @Option(names = "--crowded", description = "Deprecated; has no effect.")
-  private boolean crowded;
-
   @Option(
       names = "--at-a-time",
       paramLabel = "N",

@@ -42,11 +42,7 @@ public final class Bench {
             new Thread(
                 () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroy)));
     int code =
-        new CommandLine(new Bench())
-            .addSubcommand(RetiredBench.groups())
-            .addSubcommand(RetiredBench.isolation())
-            .setExecutionExceptionHandler(Bench::failed)
-            .execute(arguments);
+        new CommandLine(new Bench()).setExecutionExceptionHandler(Bench::failed).execute(arguments);
     BenchFolders.end(code);
     System.exit(code);
   }

@@ -34,9 +34,6 @@ final class PgctlBench implements Callable<Integer> {
       description = "runs per command; the median is reported (default: ${DEFAULT-VALUE})")
   private int rounds;
 
-  @Option(names = "--ec", description = RetiredBench.IGNORED)
-  boolean ec;
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     Bench.requireRange("--rounds", rounds, 1, MAX_ROUNDS);

@@ -77,24 +77,8 @@ final class StormBench implements Callable<Integer> {
           "how long to count the idle work before the site is lost (default: ${DEFAULT-VALUE})")
   private int idleSeconds;
 
-  @Option(names = "--hang", description = "retired; prints what replaces it")
-  private boolean hang;
-
-  @Option(names = "--drop", description = "retired; prints what replaces it")
-  private boolean drop;
-
-  @Option(names = "--repeat", paramLabel = "N", description = RetiredBench.IGNORED)
-  int repeat;
-
-  @Option(names = "--warm-up", paramLabel = "N", description = RetiredBench.IGNORED)
-  int warmUp;
-
   @Override
   public Integer call() throws IOException {
-    if (hang || drop) {
-      System.out.println(RetiredBench.ISOLATION);
-      return 0;
-    }
     Bench.requireRange("--deployments", deployments, 1, MAX_DEPLOYMENTS);
     Bench.requireRange("--idle", idleSeconds, 1, 3_600);
     Bench.requireRange("--boot", bootSeconds, 0, 90);

@@ -84,12 +84,6 @@ final class TenantsBench implements Callable<Integer> {
       description = "number of takeovers; the median is reported (default: ${DEFAULT-VALUE})")
   private int takeovers;
 
-  @Option(names = "--lose-sites", description = "has no effect; site loss is always measured")
-  boolean loseSites;
-
-  @Option(names = "--more-vms", paramLabel = "K,L", description = RetiredBench.IGNORED)
-  String moreVms = "";
-
   private record Costs(
       long heapMib, long idleCpuMsPerSecond, long startMs, long takeoverMs, long siteLossMs) {
 

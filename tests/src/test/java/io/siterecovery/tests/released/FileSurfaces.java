@@ -22,6 +22,8 @@ final class FileSurfaces {
   private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
   private static final List<String> METHODS = List.of("get", "post", "put", "patch", "delete");
 
+  private static final Pattern TEST_TOOL =
+      Pattern.compile("(bench|conformance|lab|sandbox|scenarios|simulate)\\b");
   private static final Pattern OPTION =
       Pattern.compile("(?m)^ {2,6}(?:(-\\w), )?(--[a-z][-a-z]*)(?:=(\\S+))?(?: .*)?$");
   private static final Pattern SUBCOMMAND =
@@ -191,11 +193,14 @@ final class FileSurfaces {
     }
   }
 
-  /** Reads the commands from the pages that {@code --help} prints. */
+  /** Reads the commands from the pages that {@code --help} prints. Test tools are not stable. */
   Surface commands() throws IOException {
     Surface surface = new Surface();
     for (Path file : files(root.resolve("bin/help"))) {
       String name = file.getFileName().toString().replace(".txt", "");
+      if (TEST_TOOL.matcher(name).lookingAt()) {
+        continue;
+      }
       String page = Files.readString(file);
       surface.offer(name, "is a command");
       Matcher usage = USAGE.matcher(page);

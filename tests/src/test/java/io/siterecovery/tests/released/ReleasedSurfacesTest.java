@@ -61,9 +61,6 @@ class ReleasedSurfacesTest {
         .isEmpty();
     // Only after the assertion above has passed, so that a break is never overwritten.
     if (Boolean.getBoolean("released.write")) {
-      if (surface == Public.COMMANDS) {
-        present.dropNewTestOptions(surface.released());
-      }
       Files.createDirectories(RELEASED);
       Files.writeString(surface.file(), present.write());
     }

@@ -20,8 +20,6 @@ import java.util.stream.Stream;
 final class Surface {
 
   private static final String DEMAND = "! ";
-  private static final Pattern TEST_TOOL =
-      Pattern.compile("(bench|conformance|lab|sandbox|scenarios|simulate)\\b");
   private static final Pattern LIMIT = Pattern.compile("! at (most|least) (-?[0-9.]+)( .*)?");
 
   private static final Pattern RULE =
@@ -45,22 +43,6 @@ final class Surface {
 
   private Set<String> of(String subject) {
     return subjects.computeIfAbsent(subject, _ -> new TreeSet<>());
-  }
-
-  /** Drops the subcommands and options of test tools that the last release did not promise. */
-  void dropNewTestOptions(Surface released) {
-    subjects.keySet().removeIf(subject -> isOfTestTool(subject) && !released.has(subject));
-    subjects.forEach(
-        (subject, lines) -> {
-          if (isOfTestTool(subject)) {
-            Set<String> promised = released.subjects.getOrDefault(subject, Set.of());
-            lines.removeIf(line -> !line.startsWith(DEMAND) && !promised.contains(line));
-          }
-        });
-  }
-
-  private static boolean isOfTestTool(String subject) {
-    return TEST_TOOL.matcher(subject).lookingAt();
   }
 
   boolean has(String subject) {

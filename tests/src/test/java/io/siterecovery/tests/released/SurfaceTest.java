@@ -94,23 +94,4 @@ class SurfaceTest {
             "spec: is new: ! holds has(self.fresh) == has(oldSelf.old)",
             "spec: is new: ! holds has(self.old) == has(oldSelf.old)");
   }
-
-  @Test
-  void a_release_promises_no_new_option_of_a_test_tool() {
-    Surface present = Surface.read("pgctl --new\nsimulate --new\nsimulate --seed\n");
-
-    present.dropNewTestOptions(Surface.read("simulate --seed\n"));
-
-    assertThat(present.write()).isEqualTo("pgctl --new\nsimulate --seed\n");
-  }
-
-  @Test
-  void a_release_promises_no_new_subcommand_of_a_test_tool() {
-    Surface present =
-        Surface.read("pgctl\n  subcommand new\nlab\n  subcommand new\n  subcommand old\n");
-
-    present.dropNewTestOptions(Surface.read("pgctl\nlab\n  subcommand old\n"));
-
-    assertThat(present.write()).isEqualTo("lab\n  subcommand old\npgctl\n  subcommand new\n");
-  }
 }
