@@ -386,7 +386,7 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
     return member.unlistedDisks().stream()
         .map(
             claim ->
-                "VM %s: PVC %s is hot-plugged into the running instance only and is not protected; add it to the VM spec (virtctl addvolume --persist)"
+                "VM %s: PVC %s is hot-plugged into the running instance only and is not protected; add it to the VM spec"
                     .formatted(member.name(), claim))
         .toList();
   }
