@@ -22,16 +22,6 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list]
-  # Only for agents of the previous release, which would remove their taint without these during a rolling upgrade.
-  - apiGroups: [kubevirt.io]
-    resources: [virtualmachines]
-    verbs: [list]
-  - apiGroups: [""]
-    resources: [nodes, persistentvolumes]
-    verbs: [list]
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.agent.core.NodeReadiness.DesiredState;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,13 +21,6 @@ record NodeObject(JsonNode json) {
 
   /** The boot ID of the node when the agent last removed the taint. */
   static final String UNTAINTED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
-
-  /** Annotations of earlier releases, which are removed. */
-  private static final List<String> OBSOLETE =
-      List.of(
-          "siterecovery.trilio.io/drbd-primaries-nearby",
-          "siterecovery.trilio.io/drbd-demoted",
-          "siterecovery.trilio.io/drbd-unreleased");
 
   private static final String NO_SCHEDULE = "NoSchedule";
 
@@ -79,7 +71,7 @@ record NodeObject(JsonNode json) {
     if (desired.tainted() != tainted()) {
       operation(operations, "add", "/spec/taints").set("value", taints(desired.tainted()));
     }
-    ObjectNode annotations = annotations().remove(OBSOLETE);
+    ObjectNode annotations = annotations();
     desired.primaries().ifPresent(names -> annotate(annotations, PRIMARIES, names));
     if (!desired.tainted() && !bootId.isEmpty()) {
       annotations.put(UNTAINTED_BOOT, bootId);

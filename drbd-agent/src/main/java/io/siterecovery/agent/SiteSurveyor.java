@@ -18,7 +18,7 @@ final class SiteSurveyor {
       throws IOException, InterruptedException {
     Set<String> guarded = new HashSet<>();
     Set<String> unguarded = new HashSet<>();
-    // An active group in a namespace without a guard belongs to an older control plane.
+    // A namespace with an active group is unguarded until its label shows otherwise.
     calls.forEach(
         "/apis/siterecovery.trilio.io/v1alpha1/protectiongroups",
         group -> {

@@ -65,31 +65,19 @@ class NodeObjectTest {
   }
 
   @Test
-  void a_node_that_the_last_release_has_tainted_keeps_its_taint_and_loses_the_old_annotations()
-      throws JsonProcessingException {
+  void a_tainted_node_is_not_patched_while_its_state_is_unknown() throws JsonProcessingException {
     NodeObject node =
         node(
             """
             {"annotations": {"siterecovery.trilio.io/drbd-primaries": "r0, r1,",
-                             "siterecovery.trilio.io/drbd-opened-boot": "boot-1",
-                             "siterecovery.trilio.io/drbd-primaries-nearby": "r2",
-                             "siterecovery.trilio.io/drbd-demoted": "r3",
-                             "siterecovery.trilio.io/drbd-unreleased": "r0"}}
+                             "siterecovery.trilio.io/drbd-opened-boot": "boot-1"}}
             """,
             """
-            {"taints": [{"key": "siterecovery.trilio.io/not-ready",
-                         "value": "unreleased", "effect": "NoSchedule"}]}
+            {"taints": [{"key": "siterecovery.trilio.io/not-ready", "effect": "NoSchedule"}]}
             """);
     assertThat(node.primaries()).containsExactly("r0", "r1");
     assertThat(node.hasRebooted("boot-2")).isTrue();
-    assertPatch(
-        node.patch(UNKNOWN, "boot-2", true),
-        """
-        [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
-         {"op": "add", "path": "/metadata/annotations", "value":
-            {"siterecovery.trilio.io/drbd-primaries": "r0, r1,",
-             "siterecovery.trilio.io/drbd-opened-boot": "boot-1"}}]
-        """);
+    assertThat(node.patch(UNKNOWN, "boot-2", true)).isEmpty();
   }
 
   @Test

@@ -61,12 +61,6 @@ public final class ApiGroups {
   /** Taint that the node agent sets on a Node after a restart, until DRBD is ready. */
   public static final String NODE_NOT_READY = PREFIX + "not-ready";
 
-  /** A value of that taint, which only earlier node agents set. */
-  public static final String UNRELEASED = "unreleased";
-
-  /** An annotation of a Node, which only earlier node agents set. */
-  public static final String DRBD_UNRELEASED = PREFIX + "drbd-unreleased";
-
   /**
    * Set by users on a Node: DRBD resources that its node agent need not wait for, separated by
    * commas. Its boot ID, or {@code *}, also releases that boot from the {@link StartGuard}.

@@ -2,7 +2,6 @@ package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.common.ParameterCache;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.ApiGroups;
@@ -134,8 +133,7 @@ public final class FencePolicies {
     Future<Boolean> binding =
         cluster
             .get(ResourceKind.ADMISSION_POLICY_BINDING.at(version), "", policyName)
-            .map(Optional::isPresent)
-            .recover(FencePolicies::assumePresentIfForbidden);
+            .map(Optional::isPresent);
     return Future.all(policy, binding)
         .map(_ -> policy.result() && binding.result())
         .onSuccess(
@@ -220,11 +218,6 @@ public final class FencePolicies {
   private Future<List<JsonNode>> present(KubernetesApi cluster, ResourceKind kind, String version) {
     return cluster
         .list(kind.at(version), null, ApiGroups.DEPLOYMENT_LABEL + "=" + tenant.name())
-        .recover(
-            e ->
-                is(e, Reason.FORBIDDEN)
-                    ? Future.succeededFuture(List.of())
-                    : Future.failedFuture(e))
         .map(found -> found.stream().<JsonNode>map(KubernetesJson::tree).toList());
   }
 
@@ -248,7 +241,6 @@ public final class FencePolicies {
     ObjectNode content = content(policy);
     return cluster
         .get(policy.kind(), "", name)
-        .recover(FencePolicies::emptyIfForbidden)
         .compose(
             present -> {
               if (present.isEmpty()) {
@@ -259,17 +251,6 @@ public final class FencePolicies {
                   ? Future.succeededFuture()
                   : cluster.mergePatch(policy.kind(), "", name, content).mapEmpty();
             });
-  }
-
-  private static Future<Boolean> assumePresentIfForbidden(Throwable e) {
-    return is(e, Reason.FORBIDDEN) ? Future.succeededFuture(true) : Future.failedFuture(e);
-  }
-
-  /** The RBAC roles of earlier releases allow writing these objects, but not reading them. */
-  private static Future<Optional<GenericKubernetesResource>> emptyIfForbidden(Throwable e) {
-    return is(e, Reason.FORBIDDEN)
-        ? Future.succeededFuture(Optional.empty())
-        : Future.failedFuture(e);
   }
 
   private static Future<Void> change(

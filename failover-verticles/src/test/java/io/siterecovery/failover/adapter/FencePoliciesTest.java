@@ -69,14 +69,6 @@ class FencePoliciesTest {
   }
 
   @Test
-  void a_role_that_does_not_let_us_read_bindings_is_enough() {
-    site.hide(ResourceKind.ADMISSION_POLICY_BINDING);
-    install("production");
-    install("production", "test");
-    assertThat(selector().at("/values/1").asText()).isEqualTo("test");
-  }
-
-  @Test
   void an_older_cluster_gets_the_policies_in_the_version_that_it_serves() {
     site.serveNo(ResourceKind.ADMISSION_POLICY);
     assertThat(install("production")).isEqualTo(POLICIES_AND_BINDINGS);
@@ -94,7 +86,7 @@ class FencePoliciesTest {
     assertThat(policies.check(site).result()).isFalse();
     assertThat(policies.isEnforced(SOURCE)).contains(false);
     site.hide(ResourceKind.ADMISSION_POLICY_BINDING);
-    assertThat(policies.check(site).result()).isTrue();
+    assertThat(policies.check(site).failed()).as("a binding that cannot be read").isTrue();
   }
 
   @Test

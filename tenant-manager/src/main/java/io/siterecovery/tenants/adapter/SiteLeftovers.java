@@ -65,17 +65,9 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
   }
 
   private void removeStartGuards() {
-    try {
-      for (var namespace :
-          await(site.list(ResourceKind.NAMESPACE, null, StartGuard.label(deployment)))) {
-        merge(
-            ResourceKind.NAMESPACE, KubernetesJson.tree(namespace), StartGuard.removal(deployment));
-      }
-    } catch (KubernetesFailure e) {
-      // With the role of an earlier release, no guard was written.
-      if (e.reason() != Reason.FORBIDDEN) {
-        throw e;
-      }
+    for (var namespace :
+        await(site.list(ResourceKind.NAMESPACE, null, StartGuard.label(deployment)))) {
+      merge(ResourceKind.NAMESPACE, KubernetesJson.tree(namespace), StartGuard.removal(deployment));
     }
   }
 

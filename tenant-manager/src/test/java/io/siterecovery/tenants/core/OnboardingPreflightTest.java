@@ -90,26 +90,20 @@ class OnboardingPreflightTest {
   }
 
   @Test
-  void a_role_without_the_rights_for_plans_is_only_a_warning() {
-    List<RequiredPermission> plans =
-        List.of(
-            new RequiredPermission("batch", "cronjobs", "get", ""),
-            new RequiredPermission("batch", "jobs", "patch", ""),
-            new RequiredPermission("", "services", "create", ""));
-
-    assertThat(outcome(evaluate(denied(plans)), Check.RIGHTS)).isEqualTo(Outcome.WARNING);
-  }
-
-  @Test
-  void roles_of_earlier_releases_only_lack_test_failovers() {
-    RequiredPermission tests =
-        new RequiredPermission("siterecovery.trilio.io", "testfailovers", "list", "");
-    RequiredPermission making = new RequiredPermission("", "namespaces", "create", "");
-    assertThat(outcome(evaluate(denied(List.of(tests, making))), Check.RIGHTS))
-        .isEqualTo(Outcome.WARNING);
-    RequiredPermission identity = new RequiredPermission("", "namespaces", "get", "kube-system");
-    assertThat(outcome(evaluate(denied(List.of(tests, identity))), Check.RIGHTS))
-        .isEqualTo(Outcome.FAILED);
+  void a_role_that_lacks_a_permission_that_is_not_optional_fails() {
+    assertThat(
+            List.of(
+                new RequiredPermission("siterecovery.trilio.io", "testfailovers", "list", ""),
+                new RequiredPermission("batch", "cronjobs", "get", ""),
+                new RequiredPermission("", "namespaces", "patch", ""),
+                new RequiredPermission("", "pods", "patch", ""),
+                new RequiredPermission("", "resourcequotas", "list", "")))
+        .allSatisfy(
+            right -> {
+              Finding rights = finding(evaluate(denied(List.of(right))), Check.RIGHTS);
+              assertThat(rights.outcome()).isEqualTo(Outcome.FAILED);
+              assertThat(rights.message()).contains(right.toString(), "apply rbac-workload.yaml");
+            });
   }
 
   @Test
@@ -118,9 +112,7 @@ class OnboardingPreflightTest {
         new RequiredPermission(
             "subresources.kubevirt.io", "virtualmachineinstances/freeze", "update", "");
     RequiredPermission end = new RequiredPermission("", "pods", "delete", "");
-    RequiredPermission tests =
-        new RequiredPermission("siterecovery.trilio.io", "testfailovers", "list", "");
-    assertThat(outcome(evaluate(denied(List.of(freeze, end, tests))), Check.RIGHTS))
+    assertThat(outcome(evaluate(denied(List.of(freeze, end))), Check.RIGHTS))
         .isEqualTo(Outcome.WARNING);
     RequiredPermission pods = new RequiredPermission("", "pods", "list", "");
     assertThat(outcome(evaluate(denied(List.of(end, pods))), Check.RIGHTS))
@@ -143,17 +135,6 @@ class OnboardingPreflightTest {
     Finding rights = finding(evaluate(denied(List.of(cancel))), Check.RIGHTS);
     assertThat(rights.outcome()).isEqualTo(Outcome.WARNING);
     assertThat(rights.message()).contains("pending start requests");
-  }
-
-  @Test
-  void a_deployment_works_without_permission_to_read_quotas() {
-    RequiredPermission quotas = new RequiredPermission("", "resourcequotas", "list", "");
-    RequiredPermission secrets = new RequiredPermission("", "secrets", "get", "");
-    Finding limits = finding(evaluate(denied(List.of(quotas))), Check.RIGHTS);
-    assertThat(limits.outcome()).isEqualTo(Outcome.WARNING);
-    assertThat(limits.message()).contains("against their namespace's quotas");
-    assertThat(outcome(evaluate(denied(List.of(quotas, secrets))), Check.RIGHTS))
-        .isEqualTo(Outcome.WARNING);
   }
 
   @Test
@@ -239,7 +220,7 @@ class OnboardingPreflightTest {
   }
 
   @Test
-  void a_role_from_an_earlier_release_passes_without_access_to_satellites() {
+  void missing_access_to_satellites_is_left_to_the_check_that_reads_them() {
     RequiredPermission satellites =
         new RequiredPermission("piraeus.io", "linstorsatellites", "list", "");
     assertThat(outcome(evaluate(denied(List.of(satellites))), Check.RIGHTS)).isEqualTo(Outcome.OK);

@@ -90,19 +90,7 @@ class ChartVariantsIT {
           RELEASED.resolve(chart + ".yaml"),
           Files.readString(Path.of("../helm", chart, "values.yaml")));
     }
-    assertRendersWithOnly(RELEASED, chart, kind);
-  }
-
-  /** A user who has always reused the values still has those of the first installation. */
-  @ParameterizedTest
-  @ValueSource(strings = {"site-recovery", "drbd-agent", "site-manager"})
-  void the_values_of_the_first_charts_are_enough(String chart) throws Exception {
-    assertRendersWithOnly(RELEASED.resolveSibling("values-first"), chart, "NetworkPolicy");
-  }
-
-  private static void assertRendersWithOnly(Path values, String chart, String kind)
-      throws Exception {
-    Path released = values.resolve(chart + ".yaml").toAbsolutePath();
+    Path released = RELEASED.resolve(chart + ".yaml").toAbsolutePath();
     Path packed = Files.createTempDirectory(dir, "released");
     assertThat(
             helm.type(
