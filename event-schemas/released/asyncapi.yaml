@@ -1282,6 +1282,9 @@ components:
         sharedFiles:
           type: "boolean"
           description: "True if multiple nodes can mount it as a file system: ReadWriteMany without volumeMode Block; otherwise absent"
+        consistencyGroup:
+          type: "string"
+          description: "Value of the label linstor.csi.linbit.com/consistency-group"
     io.siterecovery.persistent-volume.observed.v1:
       title: "io.siterecovery.persistent-volume.observed.v1"
       type: "object"
@@ -1892,6 +1895,7 @@ components:
             - "Enabled"
             - "Disabled"
             - "NoAccess"
+            - "OtherNetwork"
         drbdVersion:
           type: "string"
           description: "Version of the node's DRBD kernel module; absent if unknown"
@@ -2013,7 +2017,7 @@ components:
           description: "The cluster that ran the test VMs; absent if the test failed before any were created"
         inconclusive:
           type: "boolean"
-          description: "Whether the test ended without showing if the group can be recovered: it could not start, was interrupted by a failover, or was deleted"
+          description: "Whether the test ended without showing if the group can be recovered: it could not start, was interrupted by a failover, was deleted, or tested an earlier time"
         writePauseMillis:
           type: "integer"
           description: "How long production writes were paused for the snapshot, in milliseconds; 0 if too short to measure"

@@ -8,6 +8,7 @@ siteId: ""
 
 crds:
   install: true
+  drbdOperator: false
 
 controlPlaneAccess:
   create: true

@@ -1,7 +1,4 @@
-/**
- * Code that the services, the node agent and pgctl share. Unlike {@code io.siterecovery.model},
- * this package and its subpackages are not public API, so they can change in any release.
- */
+/** Code that the services, the node agent and pgctl share. */
 @NullMarked
 package io.siterecovery.common;
 

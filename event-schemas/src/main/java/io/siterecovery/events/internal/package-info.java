@@ -1,4 +1,4 @@
-/** Code on events that only Site Recovery's own modules share. It is not a stable interface. */
+/** Code on events that only Site Recovery's own modules share. */
 @NullMarked
 package io.siterecovery.events.internal;
 

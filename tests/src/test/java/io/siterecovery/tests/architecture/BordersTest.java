@@ -109,9 +109,7 @@ class BordersTest {
               JavaClass.Predicates.resideInAPackage("io.siterecovery.operator.core"),
               JavaClass.Predicates.resideInAPackage("io.siterecovery.agent.core"));
 
-  /**
-   * {@code Crd} names the records that its package annotates. Both are public API and cannot move.
-   */
+  /** {@code Crd} names the records that its package annotates, so the two count as one. */
   @ArchTest
   static final ArchRule packages_of_the_product_are_free_of_cycles =
       slices()

@@ -61,6 +61,21 @@ class ReleasedWorldE2E {
       finishesTheRun(own);
       assertThat(earlierRun(own)).isEqualTo("Completed 2");
       keepsItsSnapshotSchedule(own);
+      keepsItsTestSchedule(own);
+      assertThat(new PlanRuns(own.quorum).field("site-checked", "{.status.state}"))
+          .isEqualTo("Completed");
+      testsAnEarlierTime(own);
+      recoversTheSiteByItsPlans(own);
+    }
+  }
+
+  @Test
+  void is_taken_over_from_format_11_too() throws IOException {
+    try (var own = new FailoverWorld(EmbeddedWorld::start)) {
+      takesOver(own, RECORDED.resolveSibling("world-format-11"), ALL_VMS);
+      finishesTheRun(own);
+      assertThat(earlierRun(own)).isEqualTo("Completed 2");
+      keepsItsSnapshotSchedule(own);
       testsAnEarlierTime(own);
       schedulesTestsThatKeepNetworks(own);
       recoversTheSiteByItsPlans(own);
@@ -181,6 +196,10 @@ class ReleasedWorldE2E {
     String schedule =
         "spec: {testSchedule: {cron: 0 3 29 2 *, keepNetworks: true, probeAddresses: [10.1.0.250/24]}}";
     in.primary.ok("patch", "pg", "steady", "-n", NAMESPACE, "--type=merge", "-p", schedule);
+    keepsItsTestSchedule(in);
+  }
+
+  private static void keepsItsTestSchedule(FailoverWorld in) {
     NetworkSetup.eventually(
         () -> in.dr.field("pg", "steady", NAMESPACE, "{.spec.testSchedule}"),
         "\"keepNetworks\":true",
@@ -334,6 +353,8 @@ class ReleasedWorldE2E {
     in.primary.apply(failover(CANONICAL, NAMESPACE, "refused", "steady", "cluster9"));
     FailoverWorld.refusal(in.primary, NAMESPACE, "refused");
     takesSnapshots(in);
+    testsAnEarlierTime(in);
+    schedulesTestsThatKeepNetworks(in);
     startRun(in);
     in.primary.ok(
         "annotate", "vmi", "app-server-1", "-n", NAMESPACE, WorkloadPlayers.HANGS + "=yes");
@@ -371,6 +392,10 @@ class ReleasedWorldE2E {
     runs.waitFor("recoveryplan/web", "{.status.groupCount}", "2");
     runs.start("checked", "plan: web, type: planned, targetCluster: dr, dryRun: true");
     assertThat(runs.end("checked")).startsWith("Completed");
+    runs.start(
+        "site-checked",
+        "type: planned, targetCluster: dr, allGroups: {from: primary, followPlans: true}, dryRun: true");
+    assertThat(runs.end("site-checked")).startsWith("Completed");
     runs.start("waiting", "plan: web, type: planned, targetCluster: dr");
     runs.waitFor("recoveryrun/waiting", "{.status.phase}", "Waiting");
   }

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Types the commands of the pages on installing, upgrading and uninstalling, with pods from the
@@ -50,8 +52,8 @@ class InstallationIT {
   private static final String SETTINGS =
       " -e '{\"allowed_cidrs\": [\"127.0.0.0/8\"], \"wait_seconds\": 900, \"site_recovery_values\": {\"controlPlane\": {\"replicas\": 1}}}'";
 
-  /** The last release, which needs a Kafka of the user's own. */
-  private static final String RELEASED = "4aed6255";
+  /** The last release. */
+  private static final String RELEASED = "13dbd71dc";
 
   private final PrintedCommands installing = PrintedCommands.of("docs/install/install.md");
   private final PrintedCommands upgrading = PrintedCommands.of("docs/guides/upgrade.md");
@@ -172,22 +174,50 @@ class InstallationIT {
     in.assertThatRbacRefusedNothing();
   }
 
-  /** Builds the last release without an included broker from Git, which is too slow for CI. */
-  @Test
+  /** Builds the last release from Git, which is too slow for CI. */
+  @ParameterizedTest(name = "with the user's own Kafka: {0}")
+  @ValueSource(booleans = {false, true})
   @Tag("campaign")
-  void an_upgrade_of_version_0_1_keeps_its_kafka_and_a_wrong_registry_harms_nothing()
-      throws Exception {
+  void an_upgrade_of_the_last_release_keeps_its_vms_protected(boolean ownKafka) throws Exception {
     Path old = Files.createDirectories(dir.resolve("released"));
+    // The images have a path of their own, because the release may have today's version number.
+    String images = in.registry.address() + "/released";
     in.podman.type(
         """
         git archive %s | tar -x -C %s
         cd %2$s
-        mvn -B -q -Dmaven.test.skip=true -Dcyclonedx.skip -pl packaging/control-plane,tenant-manager,drbd-agent package
-        for image in control-plane tenant-manager drbd-agent; do
-          docker build --build-arg BASE=jre -f images/$image/Containerfile -t %s/site-recovery/$image:0.1.0-SNAPSHOT .
-        done
+        SITE_RECOVERY_SKIP_BUILD= bin/images %s --insecure --java-base jre --debian-base jre --drbd-utils drbd-utils
         """
-            .formatted(RELEASED, old, in.registry.address()));
+            .formatted(RELEASED, old, images));
+    String install =
+        PrintedCommands.of(old.resolve("docs/install/install.md").toString())
+            .startingWith("ansible-playbook site-recovery-infra.yml")
+            .getFirst()
+            .replace("registry.example.com", images);
+    String settings =
+        ownKafka
+            ? SETTINGS.replace("}}}", "}, \"tenantManager\": {\"kafkaReplication\": 1}}}")
+            : SETTINGS;
+    in.quorum.type("cd %s; %s%s%s".formatted(old, install, settings, ownKafka ? ownKafka() : ""));
+    protect();
+    String guests = in.primary.type(GUESTS);
+
+    String typo = " -e image_registry=" + in.registry.address() + "/typo";
+    assertThat(in.quorum.refused(playbook() + typo + settings))
+        .contains("cannot pull the image", "-e image_registry");
+    in.primary.type(READY);
+    in.quorum.type(playbook() + settings);
+    String deployments = in.quorum.type("kubectl get deployments -n site-recovery -o wide");
+    assertThat(deployments)
+        .contains("control-plane:" + Release.VERSION, "site-manager:" + Release.VERSION)
+        .doesNotContain(images);
+    assertThat(deployments.contains("broker")).as(deployments).isNotEqualTo(ownKafka);
+    assertThat(in.primary.type(GUESTS)).isEqualTo(guests);
+    failOver("upgraded");
+  }
+
+  /** Starts a Kafka and stores its logins. Returns the playbook's settings for it. */
+  private String ownKafka() throws Exception {
     BareWorld.OwnKafka kafka = in.world.startKafka();
     PrintedCommands preparing = PrintedCommands.of("docs/install/kafka.md");
     in.quorum.type(preparing.startingWith("kubectl create namespace").getFirst());
@@ -195,22 +225,8 @@ class InstallationIT {
       String user = secret.replaceFirst(".*user=(\\S+).*", "$1");
       in.quorum.type(secret.replace("…", Objects.requireNonNull(kafka.users().get(user))));
     }
-    String settings = SETTINGS.replace("}}}", "}, \"tenantManager\": {\"kafkaReplication\": 1}}}");
-    in.quorum.type(
-        "cd %s; %s%s -e kafka_security_protocol=SASL_PLAINTEXT -e kafka_bootstrap_servers=%s"
-            .formatted(old, playbook(), settings, kafka.bootstrap()));
-    protect();
-    String guests = in.primary.type(GUESTS);
-
-    assertThat(in.quorum.refused(playbook() + "/typo" + settings))
-        .contains("cannot pull the image", "-e image_registry");
-    in.primary.type(READY);
-    in.quorum.type(playbook() + settings);
-    assertThat(in.quorum.type("kubectl get deployments -n site-recovery -o wide"))
-        .contains("control-plane:" + Release.VERSION, "site-manager:" + Release.VERSION)
-        .doesNotContain("broker");
-    assertThat(in.primary.type(GUESTS)).isEqualTo(guests);
-    failOver("upgraded");
+    return " -e kafka_security_protocol=SASL_PLAINTEXT -e kafka_bootstrap_servers="
+        + kafka.bootstrap();
   }
 
   /** The simulated nodes run the DRBD version that they were recorded from. */
