@@ -3,13 +3,15 @@ package io.siterecovery.failover.adapter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.common.Restores;
-import io.siterecovery.failover.adapter.LinstorApi.Snapshot;
+import io.siterecovery.common.linstor.Snapshot;
+import io.siterecovery.common.linstor.Volume;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.snapshot.RestorePoints;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -63,13 +65,19 @@ public record DiskSnapshots(List<Snapshot> all, Map<GroupVolume, List<Snapshot>>
   /** A consistency group gives the number of a deleted volume to the next one. */
   private static List<Snapshot> restorable(
       LinstorApi linstor, GroupVolume disk, List<Snapshot> snapshots) {
-    String member =
-        snapshots.stream().flatMap(one -> one.members().values().stream()).allMatch(String::isEmpty)
-            ? ""
-            : linstor.members(disk.resource().orElseThrow()).getOrDefault(disk.number(), "");
+    boolean isGrouped =
+        snapshots.stream()
+            .flatMap(one -> one.volumes().values().stream())
+            .anyMatch(volume -> !volume.member().isEmpty());
+    Optional<String> member =
+        isGrouped ? member(linstor.volumes(disk.resource().orElseThrow()), disk) : Optional.empty();
     return snapshots.stream()
-        .filter(one -> one.isRestorable() && one.at().isPresent())
-        .filter(one -> member.equals(one.members().get(disk.number())))
+        .filter(Snapshot::isRestorePoint)
+        .filter(one -> member(one.volumes(), disk).equals(Optional.of(member.orElse(""))))
         .toList();
+  }
+
+  private static Optional<String> member(Map<Integer, Volume> volumes, GroupVolume disk) {
+    return Optional.ofNullable(volumes.get(disk.number())).map(Volume::member);
   }
 }

@@ -8,24 +8,26 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.common.Restores.Placement;
 import io.siterecovery.common.VolumeOrigin;
+import io.siterecovery.common.linstor.Definition;
+import io.siterecovery.common.linstor.Node;
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.Replica;
+import io.siterecovery.common.linstor.Results;
+import io.siterecovery.common.linstor.Snapshot;
+import io.siterecovery.common.linstor.Volume;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ServiceAnswer;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,33 +48,6 @@ public final class LinstorApi {
   private static final String BALANCE = "BalanceResourcesEnabled";
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-
-  /**
-   * A snapshot of one resource.
-   *
-   * @param flags empty while it is being taken, and for ever if that was interrupted
-   * @param sizesKib by number of the volume
-   * @param members as in {@link #members}
-   * @param origin the PVC that the resource was recorded for when the snapshot was taken
-   */
-  public record Snapshot(
-      String name,
-      String resource,
-      Set<String> nodes,
-      Set<String> flags,
-      Map<Integer, Long> sizesKib,
-      Map<Integer, String> members,
-      Optional<Instant> at,
-      Optional<VolumeOrigin> origin) {
-
-    public boolean isSuccessful() {
-      return flags.contains("SUCCESSFUL");
-    }
-
-    public boolean isRestorable() {
-      return isSuccessful() && !flags.contains("DELETE");
-    }
-  }
 
   private final LinstorRoute route;
 
@@ -99,75 +74,45 @@ public final class LinstorApi {
   /** Names of the nodes that are online. */
   public Future<Set<String>> onlineNodesAsync() {
     return readAsync("/v1/nodes")
-        .map(
-            nodes ->
-                nodes
-                    .valueStream()
-                    .filter(node -> node.path("connection_status").asText().equals("ONLINE"))
-                    .map(node -> node.path("name").asText())
-                    .collect(Collectors.toSet()));
+        .map(nodes -> Node.onlineAmong(nodes.valueStream().map(Node::of).toList()));
   }
 
   public List<Replica> replicas(Collection<String> resources) {
     return read("/v1/view/resources" + selecting(resources))
         .valueStream()
-        .filter(r -> resources.contains(r.path("name").asText()))
-        .map(LinstorApi::replica)
+        .map(Replica::of)
+        .filter(replica -> resources.contains(replica.resource()))
         .toList();
-  }
-
-  private static Replica replica(JsonNode resource) {
-    JsonNode volumes = resource.path("volumes");
-    Set<String> flags = texts(resource.path("flags"));
-    boolean upToDate =
-        !volumes.isEmpty()
-            && volumes
-                .valueStream()
-                .allMatch(v -> v.at("/state/disk_state").asText().equals("UpToDate"));
-    long size =
-        resource
-            .at("/layer_object/drbd/drbd_volumes")
-            .valueStream()
-            .mapToLong(v -> v.path("usable_size_kib").asLong())
-            .sum();
-    return new Replica(
-        resource.path("name").asText(),
-        resource.path("node_name").asText(),
-        volumes.path(0).path("storage_pool_name").asText(),
-        Stream.of("DRBD_DISKLESS", "DISKLESS", "TIE_BREAKER").noneMatch(flags::contains),
-        upToDate && !flags.contains("DELETE") && !flags.contains("INACTIVE"),
-        volumes
-            .valueStream()
-            .flatMap(v -> texts(v.path("flags")).stream())
-            .anyMatch(flag -> flag.contains("RESIZE")),
-        size);
   }
 
   /** Whether any of these resources is open on a node. */
   public boolean isInUse(Collection<String> resources) {
-    return !resources.isEmpty()
-        && read("/v1/view/resources" + selecting(resources))
-            .valueStream()
-            .filter(r -> resources.contains(r.path("name").asText()))
-            .anyMatch(r -> r.at("/state/in_use").asBoolean());
+    return !resources.isEmpty() && replicas(resources).stream().anyMatch(Replica::inUse);
   }
 
   public Map<String, Pool> pools() {
-    return LinstorPools.of(read("/v1/view/storage-pools"));
+    return byLocation(read("/v1/view/storage-pools"));
   }
 
   /** LINSTOR then asks only the satellites of these nodes. */
   public Map<String, Pool> pools(Collection<String> nodes) {
-    return LinstorPools.of(
+    return byLocation(
         read(
             nodes.stream()
                 .sorted()
                 .collect(Collectors.joining("&nodes=", "/v1/view/storage-pools?nodes=", ""))));
   }
 
+  private static Map<String, Pool> byLocation(JsonNode pools) {
+    return pools
+        .valueStream()
+        .map(Pool::of)
+        .collect(Collectors.toMap(Pool::location, pool -> pool));
+  }
+
   private Set<String> unfinished(Collection<String> resources) {
     return snapshots(resources).stream()
-        .filter(snapshot -> snapshot.flags().isEmpty())
+        .filter(Snapshot::isUnfinished)
         .map(Snapshot::resource)
         .collect(Collectors.toSet());
   }
@@ -176,7 +121,7 @@ public final class LinstorApi {
   private Map<String, VolumeOrigin> owners(Collection<String> resources) {
     Map<String, VolumeOrigin> owners = new HashMap<>();
     for (String resource : resources) {
-      VolumeOrigin.of(read(DEFINITIONS + resource).path("props"))
+      VolumeOrigin.of(Definition.of(read(DEFINITIONS + resource)).properties())
           .ifPresent(origin -> owners.put(resource, origin));
     }
     return owners;
@@ -191,42 +136,14 @@ public final class LinstorApi {
         .map(
             all ->
                 all.valueStream()
-                    .filter(s -> resources.contains(s.path("resource_name").asText()))
-                    .map(LinstorApi::snapshot)
+                    .map(Snapshot::of)
+                    .filter(snapshot -> resources.contains(snapshot.resource()))
                     .toList());
   }
 
-  private static Snapshot snapshot(JsonNode snapshot) {
-    Map<Integer, Long> sizes = new TreeMap<>();
-    for (JsonNode volume : snapshot.path("volume_definitions")) {
-      sizes.put(volume.path("volume_number").asInt(), volume.path("size_kib").asLong());
-    }
-    return new Snapshot(
-        snapshot.path("name").asText(),
-        snapshot.path("resource_name").asText(),
-        texts(snapshot.path("nodes")),
-        texts(snapshot.path("flags")),
-        sizes,
-        members(snapshot.path("volume_definitions"), "volume_definition_props"),
-        Optional.of(snapshot.at("/snapshots/0/create_timestamp"))
-            .filter(JsonNode::isNumber)
-            .map(millis -> Instant.ofEpochMilli(millis.asLong())),
-        VolumeOrigin.of(snapshot.path("resource_definition_props")));
-  }
-
-  /** By number, what identifies each volume of a consistency group; empty for other volumes. */
-  public Map<Integer, String> members(String resource) {
-    return members(readIfThere(DEFINITIONS + resource + "/volume-definitions"), "props");
-  }
-
-  private static Map<Integer, String> members(JsonNode volumes, String properties) {
-    Map<Integer, String> members = new TreeMap<>();
-    for (JsonNode volume : volumes) {
-      members.put(
-          volume.path("volume_number").asInt(),
-          volume.path(properties).path("Aux/csi-volume-name").asText());
-    }
-    return members;
+  /** By their numbers; none if the resource does not exist. */
+  public Map<Integer, Volume> volumes(String resource) {
+    return Volume.byNumber(readIfThere(DEFINITIONS + resource + "/volume-definitions"));
   }
 
   /**
@@ -274,14 +191,15 @@ public final class LinstorApi {
 
   /** Those of a resource definition; a missing node if it does not exist. */
   public JsonNode properties(String resource) {
-    return readIfThere(DEFINITIONS + resource).path("props");
+    return Definition.of(readIfThere(DEFINITIONS + resource)).properties();
   }
 
   /** The same for several resources, by their names. */
   public Map<String, JsonNode> properties(Collection<String> resources) {
     return read("/v1/resource-definitions" + selecting("resource_definitions", resources))
         .valueStream()
-        .collect(Collectors.toMap(one -> one.path("name").asText(), one -> one.path("props")));
+        .map(Definition::of)
+        .collect(Collectors.toMap(Definition::name, Definition::properties));
   }
 
   public void clearProperty(String resource, String key) {
@@ -304,17 +222,7 @@ public final class LinstorApi {
 
   /** The space that the fullest replica of a resource takes in its pool. */
   public long allocatedKib(String resource) {
-    return read("/v1/view/resources" + selecting(List.of(resource)))
-        .valueStream()
-        .mapToLong(
-            replica ->
-                replica
-                    .path("volumes")
-                    .valueStream()
-                    .mapToLong(v -> v.path("allocated_size_kib").asLong())
-                    .sum())
-        .max()
-        .orElse(0);
+    return replicas(List.of(resource)).stream().mapToLong(Replica::allocatedKib).max().orElse(0);
   }
 
   /**
@@ -370,7 +278,7 @@ public final class LinstorApi {
   private boolean delete(String path) {
     ServiceAnswer response = await(route.call("DELETE", path, null, DEADLINE));
     await(LinstorResponses.ok(response));
-    return !LinstorResponses.hasOnlyWarnings(response);
+    return !Results.areOnlyWarnings(response.body());
   }
 
   private static String selecting(Collection<String> resources) {
@@ -402,9 +310,5 @@ public final class LinstorApi {
 
   private Future<Void> change(String method, String path, @Nullable JsonNode body) {
     return route.call(method, path, body, DEADLINE).compose(LinstorResponses::ok);
-  }
-
-  private static Set<String> texts(JsonNode list) {
-    return list.valueStream().map(JsonNode::asText).collect(Collectors.toSet());
   }
 }

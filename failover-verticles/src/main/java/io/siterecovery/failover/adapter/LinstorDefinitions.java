@@ -3,6 +3,7 @@ package io.siterecovery.failover.adapter;
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.linstor.Definition;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,10 +29,11 @@ public record LinstorDefinitions(LinstorRoute route) {
         resources.stream().gather(Gatherers.windowFixed(RESOURCES_PER_CALL)).toList()) {
       String query = "?resource_definitions=" + String.join("&resource_definitions=", some);
       var call = route.call("GET", "/v1/resource-definitions" + query, null, TIMEOUT);
-      for (JsonNode definition : await(call.map(LinstorResponses::list))) {
+      for (Definition definition :
+          await(call.map(LinstorResponses::list)).stream().map(Definition::of).toList()) {
         some.stream()
-            .filter(definition.path("name").asText()::equalsIgnoreCase)
-            .forEach(resource -> found.put(resource, definition.path("props")));
+            .filter(definition.name()::equalsIgnoreCase)
+            .forEach(resource -> found.put(resource, definition.properties()));
       }
     }
     return found;

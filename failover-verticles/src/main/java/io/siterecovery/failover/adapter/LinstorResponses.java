@@ -1,6 +1,7 @@
 package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.linstor.Results;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.linstor.LinstorRefusal;
 import io.siterecovery.platform.linstor.LinstorSecret;
@@ -13,16 +14,8 @@ import java.util.List;
  */
 final class LinstorResponses {
 
-  /** Both bits are set in the code of an error; a warning has one of them. */
-  private static final long ERROR = 0xC000_0000_0000_0000L;
-
-  private static final long WARNING = 0x8000_0000_0000_0000L;
-
   /** The message has to fit into the status. */
   private static final int MAX_MESSAGE = 2_000;
-
-  private static final String NOT_LINSTOR =
-      "the response did not come from the LINSTOR REST API. Check spec.linstor in the ProtectionZone";
 
   /** The body of a successful read. */
   static JsonNode body(ServiceAnswer response) {
@@ -30,7 +23,7 @@ final class LinstorResponses {
       throw refusal(response);
     }
     if (!response.body().isContainerNode()) {
-      throw new LinstorRefusal(NOT_LINSTOR);
+      throw new LinstorRefusal(Results.NOT_LINSTOR);
     }
     return response.body();
   }
@@ -39,24 +32,16 @@ final class LinstorResponses {
   static List<JsonNode> list(ServiceAnswer response) {
     JsonNode body = body(response);
     if (!body.isArray()) {
-      throw new LinstorRefusal(NOT_LINSTOR);
+      throw new LinstorRefusal(Results.NOT_LINSTOR);
     }
     return body.valueStream().toList();
   }
 
   /** The outcome of a change. */
   static Future<Void> ok(ServiceAnswer response) {
-    return response.isSuccess() && errors(response).isEmpty()
+    return response.isSuccess() && Results.errors(response.body()).isEmpty()
         ? Future.succeededFuture()
         : Future.failedFuture(refusal(response));
-  }
-
-  /** Deleting something that does not exist returns only a warning. */
-  static boolean hasOnlyWarnings(ServiceAnswer response) {
-    return response
-        .body()
-        .valueStream()
-        .allMatch(each -> (each.path("ret_code").asLong() & ERROR) == WARNING);
   }
 
   static boolean isRejected(ServiceAnswer response) {
@@ -74,21 +59,10 @@ final class LinstorResponses {
           "LINSTOR returned a redirect (HTTP %d), as its HTTP port does when TLS is enabled. Set spec.linstor.url in the ProtectionZone to the https address"
               .formatted(response.code()));
     }
-    List<String> errors = errors(response);
+    List<String> errors = Results.errors(response.body());
     String all = errors.isEmpty() ? "HTTP " + response.code() : String.join("; ", errors);
     return new LinstorRefusal(
         "LINSTOR: " + (all.length() <= MAX_MESSAGE ? all : all.substring(0, MAX_MESSAGE) + "…"));
-  }
-
-  /** A response contains dozens of messages of all severities. */
-  private static List<String> errors(ServiceAnswer response) {
-    return response
-        .body()
-        .valueStream()
-        .filter(each -> (each.path("ret_code").asLong() & ERROR) == ERROR)
-        .map(each -> each.path("message").asText())
-        .distinct()
-        .toList();
   }
 
   private LinstorResponses() {}

@@ -1,6 +1,8 @@
 package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.linstor.Definition;
+import io.siterecovery.common.linstor.Node;
 import io.siterecovery.failover.core.fit.CsiDriver;
 import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.fit.Storage.Volume;
@@ -164,7 +166,7 @@ public final class StorageReader {
                       .map(
                           found ->
                               found.stream()
-                                  .map(d -> lower(d.path("name").asText()))
+                                  .map(d -> lower(Definition.of(d).name()))
                                   .collect(Collectors.toSet()))
                       .flatMap(known -> resources.stream().filter(r -> !known.contains(lower(r))))
                       .toList());
@@ -256,11 +258,7 @@ public final class StorageReader {
 
   private static Map<String, Boolean> online(List<JsonNode> nodes) {
     Map<String, Boolean> online = new HashMap<>();
-    nodes.forEach(
-        node ->
-            online.put(
-                lower(node.path("name").asText()),
-                node.path("connection_status").asText().equals("ONLINE")));
+    nodes.stream().map(Node::of).forEach(node -> online.put(lower(node.name()), node.online()));
     return online;
   }
 

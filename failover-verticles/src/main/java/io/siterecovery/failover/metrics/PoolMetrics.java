@@ -1,6 +1,6 @@
 package io.siterecovery.failover.metrics;
 
-import io.siterecovery.failover.core.replication.PoolSpace;
+import io.siterecovery.common.linstor.PoolSpace;
 import io.siterecovery.failover.core.status.PoolReading;
 import io.siterecovery.platform.Meters;
 import io.siterecovery.platform.Metric;

@@ -1,11 +1,10 @@
 package io.siterecovery.failover.pools;
 
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.PoolSpace;
 import io.siterecovery.failover.adapter.LinstorApi;
-import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.failover.core.status.PoolReading;
 import io.siterecovery.failover.core.status.PoolReading.Failure;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.linstor.LinstorRefusal;
 import java.time.Instant;
@@ -82,9 +81,9 @@ final class PoolReader {
             .sorted()
             .gather(Gatherers.windowFixed(MAX_RESOURCES_PER_REQUEST))
             .toList()) {
-      for (SnapshotPreflight.Replica found : linstor.replicas(batch)) {
+      for (var found : linstor.replicas(batch)) {
         missing.getOrDefault(found.resource(), List.of()).stream()
-            .filter(replica -> found.diskful() && replica.node().equals(found.node()))
+            .filter(replica -> found.hasDisk() && replica.node().equals(found.node()))
             .forEach(replica -> poolOf.put(replica, found.pool()));
       }
     }

@@ -1,12 +1,12 @@
 package io.siterecovery.failover.pools;
 
+import io.siterecovery.common.linstor.PoolSpace;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.failover.adapter.LinstorApi;
 import io.siterecovery.failover.adapter.LinstorRoute;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
-import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.failover.core.status.PoolReading;
 import io.siterecovery.failover.pools.PoolReader.Replica;
 import io.siterecovery.failover.runtime.ReconcileQueue;

@@ -140,14 +140,12 @@ final class SnapshotInventories {
             (disk, own) ->
                 disks.put(
                     disk,
-                    own.stream()
-                        .map(one -> new DiskSnapshot(one.at().orElseThrow(), one.nodes()))
-                        .toList()));
+                    own.stream().map(one -> new DiskSnapshot(one.at(), one.nodes())).toList()));
     Map<Unfinished, Instant> before =
         observed.snapshots().inventory().map(SnapshotInventory::unfinished).orElse(Map.of());
     Map<Unfinished, Instant> unfinished =
         found.all().stream()
-            .filter(one -> one.flags().isEmpty())
+            .filter(one -> one.isUnfinished())
             .map(one -> new Unfinished(one.resource(), one.name()))
             .collect(Collectors.toMap(one -> one, one -> before.getOrDefault(one, now)));
     return new SnapshotInventory(

@@ -5,9 +5,9 @@ import static io.vertx.core.Future.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.siterecovery.common.PointInTime;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.failover.adapter.DiskSnapshots;
 import io.siterecovery.failover.adapter.LinstorApi;
-import io.siterecovery.failover.adapter.LinstorApi.Snapshot;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.testfailover.CloneSpace;
@@ -109,7 +109,7 @@ record EarlierDisks(TestContext test, LinstorApi linstor, KubernetesApi site, Se
         since,
         found.restorable().getOrDefault(volume(disk), List.of()).stream()
             .filter(this::mayBeUsed)
-            .map(one -> new Saved(one.resource(), one.name(), one.at().orElseThrow(), one.nodes()))
+            .map(one -> new Saved(one.resource(), one.name(), one.at(), one.nodes()))
             .toList());
   }
 

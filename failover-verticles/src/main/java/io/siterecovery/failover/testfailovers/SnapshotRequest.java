@@ -1,7 +1,7 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.failover.adapter.LinstorApi;
-import io.siterecovery.failover.adapter.LinstorApi.Snapshot;
 import io.siterecovery.failover.adapter.WriteResumption;
 import io.siterecovery.failover.core.testfailover.TestObservation.Request;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
@@ -163,7 +163,7 @@ final class SnapshotRequest {
                       s.name().equals(status.snapshot())
                           && s.resource().equals(disk.resource())
                           && s.nodes().contains(disk.node())
-                          && s.isSuccessful());
+                          && s.isRestorable());
       if (!online.contains(disk.node())) {
         faults.add("node " + disk.node() + " went offline during the snapshot");
       } else if (!taken) {
@@ -193,6 +193,6 @@ final class SnapshotRequest {
   }
 
   private static boolean isInProgress(Snapshot snapshot, TestFailoverStatus status) {
-    return snapshot.name().equals(status.snapshot()) && snapshot.flags().isEmpty();
+    return snapshot.name().equals(status.snapshot()) && snapshot.isUnfinished();
   }
 }

@@ -1,5 +1,7 @@
 package io.siterecovery.failover.testfailovers;
 
+import io.siterecovery.common.linstor.Snapshot;
+import io.siterecovery.common.linstor.Volume;
 import io.siterecovery.failover.adapter.LinstorApi;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.model.TestFailoverStatus;
@@ -17,7 +19,7 @@ final class TestVolumes {
 
   void create(TestContext test, TestObjects objects, LinstorApi linstor) {
     TestFailoverStatus status = test.status();
-    List<LinstorApi.Snapshot> taken = linstor.snapshots(SnapshotRequest.resources(status));
+    List<Snapshot> taken = linstor.snapshots(SnapshotRequest.resources(status));
     objects.createNamespace();
     Set<String> made = new LinkedHashSet<>();
     for (Disk disk : SnapshotRequest.disks(status)) {
@@ -46,12 +48,13 @@ final class TestVolumes {
     }
   }
 
-  private static Optional<Long> size(Disk disk, String snapshot, List<LinstorApi.Snapshot> taken) {
+  private static Optional<Long> size(Disk disk, String snapshot, List<Snapshot> taken) {
     return taken.stream()
         .filter(s -> s.name().equals(snapshot) && s.resource().equals(disk.resource()))
-        .filter(LinstorApi.Snapshot::isRestorable)
-        .map(s -> s.sizesKib().get(disk.volume()))
+        .filter(Snapshot::isRestorable)
+        .map(s -> s.volumes().get(disk.volume()))
         .filter(Objects::nonNull)
+        .map(Volume::sizeKib)
         .findFirst();
   }
 

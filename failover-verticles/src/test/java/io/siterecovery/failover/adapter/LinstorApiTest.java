@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.siterecovery.failover.core.replication.PoolSpace;
+import io.siterecovery.common.linstor.PoolSpace;
+import io.siterecovery.common.linstor.Snapshot;
+import io.siterecovery.common.linstor.Volume;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceRequest;
 import io.vertx.core.Future;
@@ -43,11 +45,11 @@ class LinstorApiTest {
     response = "510-drbd-view-resources-primary-at-prod";
     assertThat(linstor.replicas(List.of(DISK)))
         .hasSize(3)
-        .allMatch(r -> r.upToDate() && r.diskful() && r.pool().equals("thin"))
+        .allMatch(r -> r.isUsable() && r.pool().equals("thin"))
         .allMatch(r -> r.sizeKib() == 65536);
     response = "530-drbd-view-resources-resync";
     assertThat(linstor.replicas(List.of(DISK)))
-        .filteredOn(r -> !r.upToDate())
+        .filteredOn(r -> !r.isUsable())
         .extracting("node")
         .containsExactly("dr-worker-1");
   }
@@ -69,16 +71,16 @@ class LinstorApiTest {
   @Test
   void a_snapshot_without_flags_is_still_being_taken() {
     response = "221-view-snapshots-in-progress";
-    LinstorApi.Snapshot taken =
+    Snapshot taken =
         linstor.snapshots(List.of("pvc-9f41d3b6-33c7-4a0b-b7a2-11d8e6f43c03")).getFirst();
-    assertThat(taken.flags()).isEmpty();
-    assertThat(taken.isSuccessful()).isFalse();
-    assertThat(taken.sizesKib()).isEqualTo(Map.of(0, 32768L));
+    assertThat(taken.isUnfinished()).isTrue();
+    assertThat(taken.isRestorable()).isFalse();
+    assertThat(taken.volumes()).isEqualTo(Map.of(0, new Volume(32768, "")));
     response = "426-view-snapshots-after-failure";
     assertThat(linstor.snapshots(List.of("pvc-9f41d3b6-33c7-4a0b-b7a2-11d8e6f43c03")))
         .filteredOn(s -> s.name().equals("tf-fails"))
         .isNotEmpty()
-        .allMatch(s -> !s.isSuccessful() && !s.flags().isEmpty());
+        .allMatch(s -> s.state() == Snapshot.State.FAILED);
   }
 
   /** The response has 48 messages, and one of them is an error. */

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.WebSocket;
 import io.fabric8.kubernetes.client.http.WebSocketHandshakeException;
 import io.siterecovery.common.Denials;
+import io.siterecovery.common.linstor.Results;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import java.io.IOException;
@@ -35,7 +36,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -333,22 +333,13 @@ public final class ApiServer {
       pointer = status.path("pointer").asText();
       serverMessage =
           status.isArray()
-              ? linstorErrors(status)
+              ? String.join(" ", Results.errors(status))
               : status.path("message").asText(problem(status, pointer));
     } catch (JsonProcessingException e) {
       // The response is not from the API server, so only the status code is reported.
     }
     Failure refusal = refused(code, serverMessage, path);
     throw new Failure(refusal.kind(), refusal.sentence(), pointer, code >= 500);
-  }
-
-  /** LINSTOR lists errors among its successes, and marks them with the two highest bits. */
-  static String linstorErrors(JsonNode results) {
-    return results
-        .valueStream()
-        .filter(result -> (result.path("ret_code").asLong() >>> 62) == 0b11)
-        .map(result -> result.path("message").asText())
-        .collect(Collectors.joining(" "));
   }
 
   /** Formats a problem document from the onboarding API, starting with the affected field. */

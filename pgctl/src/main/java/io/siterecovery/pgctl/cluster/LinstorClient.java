@@ -4,46 +4,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.siterecovery.common.RestorePoint;
-import java.time.Instant;
+import io.siterecovery.common.linstor.Definition;
+import io.siterecovery.common.linstor.Node;
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.Replica;
+import io.siterecovery.common.linstor.Results;
+import io.siterecovery.common.linstor.Snapshot;
+import io.siterecovery.common.linstor.Volume;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The LINSTOR controller of a deployment, called with the user's own permissions. */
 public final class LinstorClient {
-
-  public record Replica(
-      String resource,
-      String node,
-      boolean hasDisk,
-      boolean isUpToDate,
-      long allocatedKib,
-      @Nullable String pool,
-      boolean inUse) {}
-
-  public record Pool(String node, String name, long freeKib) {}
-
-  /**
-   * A successful snapshot.
-   *
-   * @param at by the clock of LINSTOR's controller
-   * @param volumes by their numbers
-   */
-  public record Snapshot(
-      String resource, String name, Instant at, List<String> nodes, Map<Integer, Volume> volumes)
-      implements RestorePoint.Part {}
-
-  /**
-   * @param member identifies a volume of a consistency group, whose number is used again after it
-   *     is deleted; empty for any other volume
-   */
-  public record Volume(long sizeKib, String member) {}
-
-  /** A resource definition. */
-  public record Definition(String resourceGroup, JsonNode properties) {}
 
   private final ApiServer api;
   private final String base;
@@ -54,64 +30,28 @@ public final class LinstorClient {
   }
 
   public List<Replica> replicas() {
-    return replicasIn(api.get(base + "/view/resources"));
+    return list("/view/resources", Replica::of);
   }
 
   public List<Replica> replicas(String resource) {
-    return replicasIn(view("resources", resource)).stream()
+    return list(view("resources", resource), Replica::of).stream()
         .filter(replica -> replica.resource().equals(resource))
         .toList();
   }
 
-  private static List<Replica> replicasIn(JsonNode view) {
-    return view.valueStream()
-        .map(
-            replica ->
-                new Replica(
-                    replica.path("name").asText(),
-                    replica.path("node_name").asText(),
-                    replica
-                        .path("flags")
-                        .valueStream()
-                        .noneMatch(flag -> flag.asText().endsWith("DISKLESS")),
-                    !replica.path("volumes").isEmpty()
-                        && replica
-                            .path("volumes")
-                            .valueStream()
-                            .allMatch(
-                                volume ->
-                                    volume.at("/state/disk_state").asText().equals("UpToDate")),
-                    replica
-                        .path("volumes")
-                        .valueStream()
-                        .mapToLong(volume -> volume.path("allocated_size_kib").asLong())
-                        .sum(),
-                    replica.at("/volumes/0/storage_pool_name").textValue(),
-                    replica.at("/state/in_use").asBoolean()))
-        .toList();
+  public List<Node> nodes() {
+    return list("/nodes", Node::of);
   }
 
-  public List<String> onlineNodes() {
-    return api.get(base + "/nodes")
-        .valueStream()
-        .filter(node -> node.path("connection_status").asText().equals("ONLINE"))
-        .map(node -> node.path("name").asText())
-        .toList();
+  public Set<String> onlineNodes() {
+    return Node.onlineAmong(nodes());
   }
 
-  /** The pools of online nodes that can hold data. */
-  public List<Pool> onlinePools() {
-    List<String> online = onlineNodes();
-    return api.get(base + "/view/storage-pools")
-        .valueStream()
-        .filter(pool -> online.contains(pool.path("node_name").asText()))
-        .filter(pool -> !pool.path("provider_kind").asText().equals("DISKLESS"))
-        .map(
-            pool ->
-                new Pool(
-                    pool.path("node_name").asText(),
-                    pool.path("storage_pool_name").asText(),
-                    pool.path("free_capacity").asLong(Long.MAX_VALUE)))
+  /** The pools that can take a new replica. */
+  public List<Pool> usablePools() {
+    List<String> usable = nodes().stream().filter(Node::isUsable).map(Node::name).toList();
+    return list("/view/storage-pools", Pool::of).stream()
+        .filter(pool -> usable.contains(pool.node()) && !pool.diskless())
         .toList();
   }
 
@@ -134,51 +74,21 @@ public final class LinstorClient {
   }
 
   public List<Snapshot> snapshots() {
-    return snapshotsIn(api.get(base + "/view/snapshots"));
+    return list("/view/snapshots", Snapshot::of);
   }
 
-  public List<Snapshot> snapshots(String resource) {
-    return snapshotsIn(view("snapshots", resource)).stream()
-        .filter(snapshot -> snapshot.resource().equals(resource))
-        .toList();
-  }
-
-  private static List<Snapshot> snapshotsIn(JsonNode view) {
-    return view.valueStream()
-        .filter(snapshot -> texts(snapshot.path("flags")).contains("SUCCESSFUL"))
-        .filter(snapshot -> !texts(snapshot.path("flags")).contains("DELETE"))
-        .map(
-            snapshot ->
-                new Snapshot(
-                    snapshot.path("resource_name").asText(),
-                    snapshot.path("name").asText(),
-                    Instant.ofEpochMilli(snapshot.at("/snapshots/0/create_timestamp").asLong()),
-                    texts(snapshot.path("nodes")),
-                    volumesIn(snapshot.path("volume_definitions"), "volume_definition_props")))
+  public List<Snapshot> restorePoints(String resource) {
+    return list(view("snapshots", resource), Snapshot::of).stream()
+        .filter(snapshot -> snapshot.resource().equals(resource) && snapshot.isRestorePoint())
         .toList();
   }
 
   public Optional<Definition> definition(String resource) {
-    return api.find(path(resource))
-        .map(
-            found ->
-                new Definition(found.path("resource_group_name").asText(), found.path("props")));
+    return api.find(path(resource)).map(Definition::of);
   }
 
   public Map<Integer, Volume> volumes(String resource) {
-    return volumesIn(api.get(path(resource) + "/volume-definitions"), "props");
-  }
-
-  private static Map<Integer, Volume> volumesIn(JsonNode definitions, String properties) {
-    Map<Integer, Volume> volumes = new TreeMap<>();
-    for (JsonNode one : definitions) {
-      volumes.put(
-          one.path("volume_number").asInt(),
-          new Volume(
-              one.path("size_kib").asLong(),
-              one.path(properties).path("Aux/csi-volume-name").asText()));
-    }
-    return volumes;
+    return Volume.byNumber(api.get(path(resource) + "/volume-definitions"));
   }
 
   public void deleteVolume(String resource, int number) {
@@ -230,21 +140,25 @@ public final class LinstorClient {
     return request;
   }
 
-  private JsonNode view(String what, String resource) {
-    return api.get(
-        base + "/view/" + what + "?resources=" + ApiServer.segment("resource", resource));
+  /** Any other reply would read as an empty list, and so as having nothing to lose. */
+  private <T> List<T> list(String path, Function<JsonNode, T> read) {
+    JsonNode reply = api.get(base + path);
+    if (!reply.isArray()) {
+      throw Failure.configuration(Results.NOT_LINSTOR);
+    }
+    return reply.valueStream().map(read).toList();
+  }
+
+  private static String view(String what, String resource) {
+    return "/view/" + what + "?resources=" + ApiServer.segment("resource", resource);
   }
 
   private String path(String resource) {
     return base + "/resource-definitions/" + ApiServer.segment("resource", resource);
   }
 
-  private static List<String> texts(JsonNode list) {
-    return list.valueStream().map(JsonNode::asText).toList();
-  }
-
   private static void check(JsonNode results) {
-    String errors = ApiServer.linstorErrors(results);
+    String errors = String.join(" ", Results.errors(results));
     if (!errors.isEmpty()) {
       throw new Failure(Failure.Kind.REFUSED, "LINSTOR: " + errors);
     }

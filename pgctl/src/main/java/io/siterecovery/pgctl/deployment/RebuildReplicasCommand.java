@@ -7,7 +7,6 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cli.ExitCodes;
 import io.siterecovery.pgctl.cli.Seconds;
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.cluster.LinstorClient;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.replica.ReplicaChanges;
@@ -142,11 +141,9 @@ final class RebuildReplicasCommand implements Callable<Integer> {
     ReplicaRepair repair = new ReplicaRepair(clusters, zone);
     return repair.explained(
         () -> {
-          LinstorClient linstor = repair.linstor();
           Function<String, Set<String>> sameSite = repair.sameSite();
           ReplicaChanges changes =
-              ReplicaChanges.of(commands, linstor.replicas(), sameSite)
-                  .discarding(linstor.snapshots());
+              repair.plan(replicas -> ReplicaChanges.of(commands, replicas, sameSite));
           if (changes.isEmpty()) {
             clusters.terminal().success("LINSTOR already has the replicas");
             return true;

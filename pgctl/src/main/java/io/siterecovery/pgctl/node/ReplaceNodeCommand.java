@@ -89,12 +89,10 @@ final class ReplaceNodeCommand implements Callable<Integer> {
     ReplicaChanges changes =
         repair.explained(
             () ->
-                ReplicaChanges.replacing(
-                        name,
-                        site,
-                        protectedResources(overview, node.site()),
-                        repair.linstor().replicas())
-                    .discarding(repair.linstor().snapshots()));
+                repair.plan(
+                    replicas ->
+                        ReplicaChanges.replacing(
+                            name, site, protectedResources(overview, node.site()), replicas)));
     if (changes.isEmpty() && reported.isEmpty()) {
       terminal.success(
           "Nothing to do: LINSTOR has no replicas on %s, and %s lacks none"

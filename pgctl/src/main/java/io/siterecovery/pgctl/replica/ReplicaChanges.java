@@ -1,10 +1,11 @@
 package io.siterecovery.pgctl.replica;
 
+import io.siterecovery.common.linstor.Node;
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.Replica;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.model.ManualCommand;
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.cluster.LinstorClient.Pool;
-import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,16 +26,18 @@ import org.jspecify.annotations.Nullable;
  * it is compared with LINSTOR's own state. Pure.
  *
  * @param replicas all that LINSTOR has, also those of other deployments
- * @param snapshots those on the lost nodes. New replicas do not get them
+ * @param snapshots the restorable ones on the lost nodes. New replicas do not get them
+ * @param remainingNodes all other nodes
  */
 public record ReplicaChanges(
     List<String> lostNodes,
     List<Creation> creations,
     List<Replica> replicas,
-    List<Snapshot> snapshots) {
+    List<Snapshot> snapshots,
+    List<Node> remainingNodes) {
 
   private ReplicaChanges(List<String> lostNodes, List<Creation> creations, List<Replica> replicas) {
-    this(lostNodes, creations, replicas, List.of());
+    this(lostNodes, creations, replicas, List.of(), List.of());
   }
 
   public record Creation(String node, String resource, @Nullable String pool) {
@@ -61,13 +64,14 @@ public record ReplicaChanges(
             (resource, all) -> {
               Optional<Replica> source =
                   all.stream()
-                      .filter(one -> one.hasDisk() && one.isUpToDate() && !one.node().equals(node))
+                      .filter(one -> one.isUsable() && !one.node().equals(node))
                       .findFirst();
               Optional<Replica> lost =
                   all.stream().filter(one -> one.hasDisk() && one.node().equals(node)).findFirst();
               boolean isMissing =
                   protectedResources.contains(resource)
-                      && all.stream().noneMatch(one -> one.hasDisk() && site.contains(one.node()));
+                      && all.stream()
+                          .noneMatch(one -> one.isInService() && site.contains(one.node()));
               if (source.isPresent() && (lost.isPresent() || isMissing)) {
                 // A VM that has restarted without a disk gets one on its new node.
                 String preferred =
@@ -76,7 +80,8 @@ public record ReplicaChanges(
                         .map(Replica::node)
                         .findFirst()
                         .orElse(node);
-                creations.add(new Creation(preferred, resource, lost.orElse(source.get()).pool()));
+                String pool = lost.orElse(source.get()).pool();
+                creations.add(new Creation(preferred, resource, pool.isEmpty() ? null : pool));
               }
             });
     return new ReplicaChanges(isKnown ? List.of(node) : List.of(), creations, replicas);
@@ -121,6 +126,7 @@ public record ReplicaChanges(
                 creation ->
                     listed
                         .remaining(creation.resource)
+                        .filter(Replica::isInService)
                         .noneMatch(
                             replica -> sameSite.apply(creation.node).contains(replica.node())))
             .toList(),
@@ -165,20 +171,33 @@ public record ReplicaChanges(
     return placed;
   }
 
-  /**
-   * @param all the snapshots that LINSTOR has
-   */
-  public ReplicaChanges discarding(List<Snapshot> all) {
+  /** The same changes, with what they give up if LINSTOR is in this state. */
+  public ReplicaChanges against(List<Replica> current, List<Snapshot> all, List<Node> nodes) {
     return new ReplicaChanges(
         lostNodes,
         creations,
-        replicas,
-        all.stream().filter(one -> one.nodes().stream().anyMatch(lostNodes::contains)).toList());
+        current,
+        all.stream()
+            .filter(one -> one.isRestorable() && one.nodes().stream().anyMatch(lostNodes::contains))
+            .toList(),
+        nodes.stream().filter(node -> !lostNodes.contains(node.name())).toList());
   }
 
-  /** The snapshots that no other node has. */
+  /** The snapshots that no other node can restore. */
   List<Snapshot> lastSnapshots() {
-    return snapshots.stream().filter(one -> lostNodes.containsAll(one.nodes())).toList();
+    return snapshots.stream().filter(one -> !one.survivesOn(remainingNodes)).toList();
+  }
+
+  /** Whether this gives up nothing beyond what a user has accepted. */
+  boolean losesNoMoreThan(ReplicaChanges accepted) {
+    return accepted.lastCopies().containsAll(lastCopies())
+        && ids(accepted.lastSnapshots()).containsAll(ids(lastSnapshots()));
+  }
+
+  private static Set<String> ids(List<Snapshot> snapshots) {
+    return snapshots.stream()
+        .map(one -> one.resource() + "/" + one.name())
+        .collect(Collectors.toSet());
   }
 
   public boolean isLossless() {
@@ -195,22 +214,22 @@ public record ReplicaChanges(
         .count();
   }
 
-  /** The volumes that have no current data outside the lost nodes. */
+  /** The volumes that have no usable replica outside the lost nodes. */
   public List<String> lastCopies() {
     return replicas.stream()
         .filter(replica -> replica.hasDisk() && lostNodes.contains(replica.node()))
         .map(Replica::resource)
         .distinct()
-        .filter(resource -> remaining(resource).noneMatch(Replica::isUpToDate))
+        .filter(resource -> remaining(resource).noneMatch(Replica::isUsable))
         .sorted()
         .toList();
   }
 
   private void requireSource(Creation creation) {
-    if (remaining(creation.resource).noneMatch(Replica::isUpToDate)) {
+    if (remaining(creation.resource).noneMatch(Replica::isUsable)) {
       throw new Failure(
           Failure.Kind.REFUSED,
-          "nothing was changed: LINSTOR has no up-to-date replica of %s to sync from. Check that the satellites of the surviving site are online, and that spec.linstor in the ProtectionZone names their controller"
+          "nothing was changed: LINSTOR has no up-to-date replica of %s to sync from. Check that the satellites of the surviving site are online, that their replicas are not inactive or being deleted or evacuated, and that spec.linstor in the ProtectionZone names their controller"
               .formatted(creation.resource));
     }
   }

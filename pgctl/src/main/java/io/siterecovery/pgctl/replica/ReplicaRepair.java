@@ -1,5 +1,8 @@
 package io.siterecovery.pgctl.replica;
 
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.Replica;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cluster.ApiServer;
@@ -65,6 +68,17 @@ public final class ReplicaRepair {
     return new LinstorClient(LinstorRoute.of(clusters, zone));
   }
 
+  /**
+   * Plans changes, and finds out what they would give up.
+   *
+   * @param plan is given all replicas that LINSTOR has
+   */
+  public ReplicaChanges plan(Function<List<Replica>, ReplicaChanges> plan) {
+    LinstorClient linstor = linstor();
+    List<Replica> replicas = linstor.replicas();
+    return plan.apply(replicas).against(replicas, linstor.snapshots(), linstor.nodes());
+  }
+
   public void print(ReplicaChanges changes) {
     Terminal terminal = clusters.terminal();
     changes
@@ -87,15 +101,15 @@ public final class ReplicaRepair {
                                 : one.location())));
     if (!changes.lastCopies().isEmpty()) {
       terminal.warning(
-          "These volumes have no up-to-date replica on another node, so their data is given up: "
+          "These volumes have no usable, up-to-date replica on another node, so their data is given up: "
               + String.join(", ", changes.lastCopies()));
     }
     printSnapshots(changes);
   }
 
   private void printSnapshots(ReplicaChanges changes) {
-    List<LinstorClient.Snapshot> last = changes.lastSnapshots();
-    List<LinstorClient.Snapshot> others =
+    List<Snapshot> last = changes.lastSnapshots();
+    List<Snapshot> others =
         changes.snapshots().stream().filter(one -> !last.contains(one)).toList();
     if (!others.isEmpty()) {
       clusters
@@ -109,16 +123,12 @@ public final class ReplicaRepair {
     }
   }
 
-  private static String described(List<LinstorClient.Snapshot> snapshots) {
+  private static String described(List<Snapshot> snapshots) {
     return "%s of %s"
         .formatted(
             UserText.count(snapshots.size(), "snapshot"),
             UserText.names(
-                snapshots.stream()
-                    .map(LinstorClient.Snapshot::resource)
-                    .distinct()
-                    .sorted()
-                    .toList(),
+                snapshots.stream().map(Snapshot::resource).distinct().sorted().toList(),
                 resource -> resource));
   }
 
@@ -132,6 +142,13 @@ public final class ReplicaRepair {
     Terminal terminal = clusters.terminal();
     LinstorClient linstor = linstor();
     for (String node : changes.lostNodes()) {
+      // The confirmation may have taken hours, and removing a node resumes pending deletions.
+      if (!plan(_ -> changes).losesNoMoreThan(changes)) {
+        throw new Failure(
+            Failure.Kind.REFUSED,
+            "%s was not removed, because it now has the last copy of more data than was shown. Run this command again"
+                .formatted(node));
+      }
       linstor.loseNode(node);
       terminal.success("Removed the lost node " + node);
     }
@@ -148,7 +165,7 @@ public final class ReplicaRepair {
   }
 
   /** A new node with the name of an old one can register only after that one was removed. */
-  private List<LinstorClient.Pool> awaitPools(
+  private List<Pool> awaitPools(
       ReplicaChanges changes,
       LinstorClient linstor,
       Function<String, Set<String>> sameSite,
@@ -156,8 +173,8 @@ public final class ReplicaRepair {
     try (ProgressPrinter printer =
         new ProgressPrinter(clusters.terminal(), "waiting for the new nodes to join LINSTOR")) {
       while (true) {
-        List<String> online = linstor.onlineNodes();
-        List<LinstorClient.Pool> pools = linstor.onlinePools();
+        Set<String> online = linstor.onlineNodes();
+        List<Pool> pools = linstor.usablePools();
         if (changes.placed(pools, sameSite).entrySet().stream()
                 .allMatch(one -> online.contains(one.getKey().node()) && one.getValue().isPresent())
             || printer.elapsed().compareTo(wait) >= 0) {

@@ -4,8 +4,8 @@ import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import io.siterecovery.common.PointInTime;
 import io.siterecovery.common.RestorePoint;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;

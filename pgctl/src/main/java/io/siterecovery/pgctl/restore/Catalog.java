@@ -1,8 +1,8 @@
 package io.siterecovery.pgctl.restore;
 
 import io.siterecovery.common.RestorePoint;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.pgctl.cluster.LinstorClient;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.replica.ReplicaRepair;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,10 +35,10 @@ record Catalog(
    * @param there those of the other site; none if it cannot be read
    * @param online those that LINSTOR can reach
    */
-  record Nodes(Set<String> here, Set<String> there, List<String> online) {}
+  record Nodes(Set<String> here, Set<String> there, Set<String> online) {}
 
   static Catalog read(ProtectedVm vm, List<VmDisk> disks, LinstorClient linstor) {
-    List<String> online = linstor.onlineNodes();
+    Set<String> online = linstor.onlineNodes();
     Nodes nodes =
         new Nodes(
             ReplicaRepair.nodesOf(vm.api()),

@@ -5,11 +5,11 @@ import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 import io.siterecovery.common.Restores;
 import io.siterecovery.common.Restores.Placement;
 import io.siterecovery.common.VolumeOrigin;
+import io.siterecovery.common.linstor.Definition;
+import io.siterecovery.common.linstor.Replica;
+import io.siterecovery.common.linstor.Snapshot;
+import io.siterecovery.common.linstor.Volume;
 import io.siterecovery.pgctl.cluster.LinstorClient;
-import io.siterecovery.pgctl.cluster.LinstorClient.Definition;
-import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
-import io.siterecovery.pgctl.cluster.LinstorClient.Volume;
 import io.siterecovery.pgctl.restore.Catalog.Nodes;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -66,7 +66,7 @@ record DiskHistory(
         disk,
         current.resourceGroup(),
         resources.stream()
-            .flatMap(resource -> linstor.snapshots(resource).stream())
+            .flatMap(resource -> linstor.restorePoints(resource).stream())
             .filter(
                 snapshot -> member.isPresent() && member(snapshot.volumes(), disk).equals(member))
             .filter(
@@ -114,7 +114,7 @@ record DiskHistory(
     return Stream.concat(
             linstor.replicas(disk.resource()).stream()
                 .filter(Replica::hasDisk)
-                .map(replica -> new Placement(replica.node(), String.valueOf(replica.pool()))),
+                .map(replica -> new Placement(replica.node(), replica.pool())),
             Placement.parse(pending).stream())
         .distinct()
         .toList();

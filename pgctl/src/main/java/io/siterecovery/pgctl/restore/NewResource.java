@@ -5,11 +5,11 @@ import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 import io.siterecovery.common.Restores;
 import io.siterecovery.common.Restores.Placement;
 import io.siterecovery.common.VolumeOrigin;
+import io.siterecovery.common.linstor.Definition;
+import io.siterecovery.common.linstor.Replica;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.pgctl.cli.Poll;
 import io.siterecovery.pgctl.cluster.LinstorClient;
-import io.siterecovery.pgctl.cluster.LinstorClient.Definition;
-import io.siterecovery.pgctl.cluster.LinstorClient.Replica;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -132,7 +132,7 @@ record NewResource(List<DiskHistory> histories, Snapshot snapshot, String node, 
             READY_TIMEOUT,
             () ->
                 linstor.replicas(resource).stream()
-                    .filter(Replica::isUpToDate)
+                    .filter(Replica::isUsable)
                     .map(Replica::node)
                     .findFirst())
         .orElseThrow(

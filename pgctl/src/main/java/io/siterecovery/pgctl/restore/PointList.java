@@ -1,7 +1,7 @@
 package io.siterecovery.pgctl.restore;
 
 import io.siterecovery.common.RestorePoint;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.resource.Timestamps;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.siterecovery.pgctl.restore;
 import static io.siterecovery.pgctl.restore.ProtectedVm.refusal;
 
 import io.siterecovery.common.RestorePoint;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import io.siterecovery.model.FailoverSpec.RestoredPvc;
 import io.siterecovery.model.FailoverStatus;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.failover.FailoverMonitor;
 import io.siterecovery.pgctl.operation.FailoverLocation;

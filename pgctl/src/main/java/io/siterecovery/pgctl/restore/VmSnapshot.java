@@ -2,10 +2,10 @@ package io.siterecovery.pgctl.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.ClusterReplies;
@@ -41,8 +42,9 @@ class RebuildReplicasCommandTest {
   private final List<String> changes = new CopyOnWriteArrayList<>();
 
   private volatile String snapshots = "[]";
+  private volatile Runnable afterReadingReplicas = () -> {};
 
-  /** The status of n1 in each further response. The last one stays. */
+  /** The status of n1 in each response after its removal. The last one stays. */
   private final Deque<String> node = new ConcurrentLinkedDeque<>(List.of("ONLINE"));
 
   /** The HTTP status with which LINSTOR refuses a path. */
@@ -114,6 +116,58 @@ class RebuildReplicasCommandTest {
     assertThat(clusters.printed()).contains("given up: local", "--accept-loss");
     assertThat(changes).isEmpty();
     assertThat(rebuild("--accept-loss")).isZero();
+  }
+
+  /** LINSTOR keeps the last disk state of a replica that it is taking away. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DELETE",
+        "DRBD_DELETE",
+        "INACTIVE",
+        "INACTIVATING",
+        "EVICTED",
+        "EVACUATE",
+        "DISK_REMOVE_REQUESTED",
+        "DISK_REMOVING",
+        "DISK_ADDING"
+      })
+  void a_replica_that_is_out_of_service_is_no_surviving_copy(String flag) throws Exception {
+    replica("local", "n1", "");
+    replica("local", "n2", "UpToDate").putArray("flags").add(flag);
+    assertThat(rebuild("--yes")).isOne();
+    assertThat(clusters.printed().replaceAll("\\s+", " ")).contains("given up: local");
+    assertThat(changes).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'nodes':['n1','n2'],'snapshots':[{'node_name':'n1'},{'node_name':'n2','flags':['DELETE']}]",
+        "'nodes':['n1','offline']",
+        "'nodes':['n1','evacuating']"
+      })
+  void a_snapshot_survives_only_where_it_can_be_restored(String copies) throws Exception {
+    snapshots = "[{'resource_name':'a','name':'s','flags':['SUCCESSFUL'],%s}]".formatted(copies);
+    assertThat(rebuild("--yes")).isOne();
+    assertThat(clusters.printed()).contains("last copy of 1 snapshot of a");
+    assertThat(changes).isEmpty();
+  }
+
+  @Test
+  void a_copy_that_goes_after_the_confirmation_stops_everything() {
+    replica("local", "n1", "");
+    ObjectNode survivor = replica("local", "n2", "UpToDate");
+    afterReadingReplicas = () -> survivor.putArray("flags").add("DELETE");
+    assertThatThrownBy(() -> rebuild("--yes")).hasMessageContaining("Run this command again");
+    assertThat(changes).isEmpty();
+  }
+
+  @Test
+  void an_answer_that_is_no_list_does_not_mean_that_there_are_no_snapshots() {
+    snapshots = "{}";
+    assertThatThrownBy(() -> rebuild("--yes")).hasMessageContaining("did not come from");
+    assertThat(changes).isEmpty();
   }
 
   @ParameterizedTest
@@ -224,15 +278,10 @@ class RebuildReplicasCommandTest {
     return "{command: %s%s}".formatted(command, change);
   }
 
-  private void replica(String resource, String on, String state) {
-    replicas
-        .addObject()
-        .put("name", resource)
-        .put("node_name", on)
-        .putArray("volumes")
-        .addObject()
-        .putObject("state")
-        .put("disk_state", state);
+  private ObjectNode replica(String resource, String on, String state) {
+    ObjectNode replica = replicas.addObject().put("name", resource).put("node_name", on);
+    replica.putArray("volumes").addObject().putObject("state").put("disk_state", state);
+    return replica;
   }
 
   private void linstor(HttpExchange exchange) throws IOException {
@@ -240,11 +289,19 @@ class RebuildReplicasCommandTest {
     String body =
         switch (path) {
           case "view/snapshots" -> snapshots;
-          case "view/resources" -> replicas.toString();
+          case "view/resources" -> {
+            String view = replicas.toString();
+            afterReadingReplicas.run();
+            yield view;
+          }
           case "view/storage-pools" -> "[{'node_name':'n1','storage_pool_name':'thin'}]";
           case "nodes" ->
-              "[{'name':'n1','connection_status':'%s'}]"
-                  .formatted(node.size() > 1 ? node.pop() : node.peek());
+              """
+              [{'name':'n1','connection_status':'%s'},
+               {'name':'n2','connection_status':'ONLINE'},
+               {'name':'offline','connection_status':'OFFLINE'},
+               {'name':'evacuating','connection_status':'ONLINE','flags':['EVACUATE']}]"""
+                  .formatted(node.size() > 1 && changes.contains(LOSE) ? node.pop() : node.peek());
           case String _ when refusals.containsKey(path) ->
               "[{'ret_code':1,'message':'done'},{'ret_code':%d,'message':'refused'}]"
                   .formatted(ERROR);

@@ -6,15 +6,17 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.common.RestorePoint;
 import io.siterecovery.common.Restores.Placement;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
-import io.siterecovery.pgctl.cluster.LinstorClient.Volume;
+import io.siterecovery.common.linstor.Snapshot;
+import io.siterecovery.common.linstor.Volume;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +31,7 @@ class CatalogTest {
   private final List<VmSnapshot> recorded = new ArrayList<>();
   private final Set<String> shared = new HashSet<>();
   private List<String> holders = List.of("east-1", "west-1");
-  private List<String> online = List.of("east-1", "east-2", "west-1", "west-2");
+  private Set<String> online = Set.of("east-1", "east-2", "west-1", "west-2");
 
   @ParameterizedTest
   @CsvSource({
@@ -165,7 +167,7 @@ class CatalogTest {
   })
   void a_point_names_the_sites_that_still_have_it(String nodes, String reachable, String listed) {
     holders = List.of(nodes.split(" ", -1));
-    online = List.of(reachable.split(" ", -1));
+    online = Set.of(reachable.split(" ", -1));
     disk("root", "r", 1);
 
     assertThat(rows()).containsExactly("1/1|" + listed + "|unknown");
@@ -239,7 +241,14 @@ class CatalogTest {
   }
 
   private Snapshot snapshot(String resource, Instant at) {
-    return new Snapshot(resource, "s" + at, at, holders, Map.of(0, new Volume(1 << 20, "")));
+    return new Snapshot(
+        resource,
+        "s" + at,
+        Snapshot.State.SUCCESSFUL,
+        new TreeSet<>(holders),
+        Optional.of(at),
+        Map.of(0, new Volume(1 << 20, "")),
+        Optional.empty());
   }
 
   private void taken(String vm, int from, int to, String indications, String... volumes) {

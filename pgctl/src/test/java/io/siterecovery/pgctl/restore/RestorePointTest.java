@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.siterecovery.common.RestorePoint;
-import io.siterecovery.pgctl.cluster.LinstorClient.Snapshot;
+import io.siterecovery.common.linstor.Snapshot;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -96,7 +98,13 @@ class RestorePointTest {
         .map(
             at ->
                 new Snapshot(
-                    "r", at, NIGHT.plusSeconds(Long.parseLong(at)), List.of("n"), Map.of()))
+                    "r",
+                    at,
+                    Snapshot.State.SUCCESSFUL,
+                    Set.of("n"),
+                    Optional.of(NIGHT.plusSeconds(Long.parseLong(at))),
+                    Map.of(),
+                    Optional.empty()))
         .toList();
   }
 }

@@ -1,6 +1,7 @@
 package io.siterecovery.tenants.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.linstor.Node;
 import io.siterecovery.tenants.core.LinstorSatellite.Connection;
 import java.util.HashMap;
 import java.util.List;
@@ -20,10 +21,7 @@ public record LinstorNode(
     String name,
     Map<String, String> labels,
     Optional<LinstorSatellite> satellite,
-    Optional<Registration> registration) {
-
-  /** The node as LINSTOR's API lists it. */
-  public record Registration(Map<String, String> properties, boolean online) {}
+    Optional<Node> registration) {
 
   static final String AUX = "Aux/";
 
@@ -70,14 +68,9 @@ public record LinstorNode(
         labels,
         satellite,
         registered.stream()
-            .filter(node -> node.path("name").asText().equalsIgnoreCase(name))
-            .findFirst()
-            .map(LinstorNode::registration));
-  }
-
-  private static Registration registration(JsonNode node) {
-    return new Registration(
-        texts(node.path("props")), node.path("connection_status").asText().equals("ONLINE"));
+            .map(Node::of)
+            .filter(node -> node.name().equalsIgnoreCase(name))
+            .findFirst());
   }
 
   private static Map<String, String> texts(JsonNode object) {
@@ -90,7 +83,7 @@ public record LinstorNode(
   Optional<Connection> connection() {
     return satellite
         .map(LinstorSatellite::connection)
-        .or(() -> registration.map(r -> r.online ? Connection.ONLINE : Connection.OFFLINE));
+        .or(() -> registration.map(r -> r.online() ? Connection.ONLINE : Connection.OFFLINE));
   }
 
   private static String nameOf(JsonNode object) {

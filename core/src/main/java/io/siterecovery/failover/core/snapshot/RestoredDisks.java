@@ -2,13 +2,13 @@ package io.siterecovery.failover.core.snapshot;
 
 import io.siterecovery.common.Restores;
 import io.siterecovery.common.Restores.Placement;
+import io.siterecovery.common.linstor.Replica;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -59,7 +59,7 @@ public final class RestoredDisks {
   public static Optional<List<Placement>> missing(
       List<Placement> pending, Linstor linstor, List<Set<String>> sites) {
     Set<String> covered = new HashSet<>();
-    linstor.replicas().stream().filter(Replica::diskful).forEach(one -> covered.add(one.node()));
+    linstor.replicas().stream().filter(Replica::hasDisk).forEach(one -> covered.add(one.node()));
     List<Placement> missing = new ArrayList<>();
     List<Placement> gone = new ArrayList<>();
     for (Placement where : pending) {

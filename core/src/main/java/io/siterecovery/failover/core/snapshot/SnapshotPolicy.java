@@ -1,5 +1,7 @@
 package io.siterecovery.failover.core.snapshot;
 
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.Replica;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.Observation;
@@ -16,8 +18,6 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.core.snapshot.SnapshotManifests.Request;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import io.siterecovery.model.TestFailoverStatus.Machine;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -209,7 +209,7 @@ public record SnapshotPolicy(
           "LINSTOR is taking another snapshot of " + Collections.min(linstor.unfinished()));
     }
     return linstor.replicas().stream()
-        .filter(Replica::diskful)
+        .filter(Replica::hasDisk)
         .flatMap(replica -> holdup(replica, linstor).stream())
         .findFirst();
   }
@@ -217,9 +217,9 @@ public record SnapshotPolicy(
   private static Optional<String> holdup(Replica replica, Linstor linstor) {
     String name = replica.node() + "/" + replica.pool();
     Pool pool = linstor.pools().get(name);
-    if (!linstor.online().contains(replica.node()) || !replica.upToDate() || replica.resizing()) {
+    if (!linstor.online().contains(replica.node()) || !replica.isUsable() || replica.resizing()) {
       return Optional.of(
-          "the replica of %s on %s is offline in LINSTOR, not up to date, or being resized"
+          "the replica of %s on %s is offline in LINSTOR, not up to date, or being resized or removed"
               .formatted(replica.resource(), replica.node()));
     }
     if (pool == null || !pool.takesSnapshots()) {

@@ -1,13 +1,13 @@
 package io.siterecovery.failover.core.status;
 
-import static io.siterecovery.failover.core.replication.PoolSpace.CRITICAL_PERCENT;
-import static io.siterecovery.failover.core.replication.PoolSpace.LOW_PERCENT;
+import static io.siterecovery.common.linstor.PoolSpace.CRITICAL_PERCENT;
+import static io.siterecovery.common.linstor.PoolSpace.LOW_PERCENT;
 import static io.siterecovery.failover.core.status.FindingLists.items;
 import static io.siterecovery.model.UserText.count;
 import static io.siterecovery.model.UserText.names;
 
+import io.siterecovery.common.linstor.PoolSpace;
 import io.siterecovery.failover.core.messages.Commands;
-import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.Finding.Action;
 import io.siterecovery.model.Finding.Subject;

@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.status;
 
-import io.siterecovery.failover.core.replication.PoolSpace;
+import io.siterecovery.common.linstor.PoolSpace;
 import java.time.Instant;
 import java.util.Optional;
 

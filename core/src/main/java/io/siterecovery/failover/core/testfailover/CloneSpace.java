@@ -1,8 +1,8 @@
 package io.siterecovery.failover.core.testfailover;
 
-import io.siterecovery.failover.core.replication.PoolSpace;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.PoolSpace;
+import io.siterecovery.common.linstor.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

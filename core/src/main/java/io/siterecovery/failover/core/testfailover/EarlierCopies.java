@@ -1,9 +1,9 @@
 package io.siterecovery.failover.core.testfailover;
 
 import io.siterecovery.common.RestorePoint;
+import io.siterecovery.common.linstor.Replica;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import io.siterecovery.failover.core.testfailover.VmHistory.DiskHistory;
 import io.siterecovery.failover.core.testfailover.VmHistory.Saved;
 import io.siterecovery.model.TestFailoverStatus.Disk;
@@ -64,7 +64,7 @@ public record EarlierCopies(
   private Optional<Replica> replica(Source source, String node) {
     return linstor.replicas().stream()
         .filter(one -> one.resource().equals(source.disk().resource()))
-        .filter(one -> one.diskful() && one.node().equals(node))
+        .filter(one -> one.hasDisk() && one.node().equals(node))
         .findFirst();
   }
 

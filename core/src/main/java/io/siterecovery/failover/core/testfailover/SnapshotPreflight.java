@@ -1,10 +1,11 @@
 package io.siterecovery.failover.core.testfailover;
 
 import io.siterecovery.common.VolumeOrigin;
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.Replica;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.replication.Freshness;
-import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,42 +49,11 @@ public final class SnapshotPreflight {
   }
 
   /**
-   * A replica as LINSTOR reports it.
-   *
-   * @param upToDate whether each of its volumes is known to be UpToDate
-   * @param resizing whether one of its volumes is being resized
-   */
-  public record Replica(
-      String resource,
-      String node,
-      String pool,
-      boolean diskful,
-      boolean upToDate,
-      boolean resizing,
-      long sizeKib) {}
-
-  /** A storage pool of a node. */
-  public record Pool(
-      boolean takesSnapshots, long freeKib, long totalKib, Optional<PoolSpace.Thin> thin) {
-
-    public Pool(boolean takesSnapshots, long freeKib, long totalKib) {
-      this(takesSnapshots, freeKib, totalKib, Optional.empty());
-    }
-
-    /** Empty if unknown: an offline node has no capacity, and one that fails to read it has 0. */
-    public Optional<PoolSpace> space() {
-      return totalKib > 0 && freeKib <= totalKib
-          ? Optional.of(new PoolSpace(freeKib, totalKib, thin))
-          : Optional.empty();
-    }
-  }
-
-  /**
    * The state of LINSTOR.
    *
    * @param online nodes whose satellite is online
    * @param pools by {@code <node>/<pool>}
-   * @param unfinished resources that have a snapshot without flags
+   * @param unfinished resources that have an unfinished snapshot
    * @param owners by resource, the PVC for which it was created; absent if LINSTOR has not recorded
    *     it
    */
@@ -95,8 +65,8 @@ public final class SnapshotPreflight {
       Map<String, VolumeOrigin> owners) {
 
     /**
-     * A snapshot whose controller restarted meanwhile stays without flags for ever. So one is in
-     * the way only while it pauses writes, which is the only part that a second one can disturb.
+     * A snapshot whose controller restarted meanwhile stays unfinished for ever. So one is in the
+     * way only while it pauses writes, which is the only part that a second one can disturb.
      */
     public Linstor withoutInterrupted(GroupObservation observed) {
       return new Linstor(
@@ -135,7 +105,7 @@ public final class SnapshotPreflight {
       String name = "disk " + disk.claim() + " (" + disk.resource() + ")";
       List<Replica> all =
           linstor.replicas().stream()
-              .filter(r -> r.resource().equals(disk.resource()) && r.diskful())
+              .filter(r -> r.resource().equals(disk.resource()) && r.hasDisk())
               .toList();
       Optional<String> foreign = foreign(disk, namespace, linstor);
       if (foreign.isPresent()) {
@@ -160,7 +130,7 @@ public final class SnapshotPreflight {
           all.stream()
               .filter(r -> site.contains(r.node()))
               .filter(r -> linstor.online().contains(r.node()))
-              .filter(Replica::upToDate)
+              .filter(Replica::isUsable)
               .toList();
       if (usable.isEmpty()) {
         refusals.add(name + why(all, site, linstor.online()));
@@ -193,9 +163,12 @@ public final class SnapshotPreflight {
     for (Replica replica : all) {
       if (site.contains(replica.node())) {
         there.add(
-            online.contains(replica.node())
-                ? replica.node() + " is not UpToDate"
-                : replica.node() + " is offline");
+            replica.node()
+                + (!online.contains(replica.node())
+                    ? " is offline"
+                    : replica.isInService()
+                        ? " is not UpToDate"
+                        : " is inactive, or being deleted or evacuated"));
       }
     }
     return there.isEmpty()
@@ -220,8 +193,7 @@ public final class SnapshotPreflight {
                         linstor.replicas().stream()
                             .filter(r -> r.node().equals(node))
                             .filter(r -> site.contains(node))
-                            .filter(Replica::diskful)
-                            .filter(Replica::upToDate)
+                            .filter(Replica::isUsable)
                             .filter(r -> ofVm.contains(r.resource()))
                             .count())
                 .thenComparing(Comparator.reverseOrder()))

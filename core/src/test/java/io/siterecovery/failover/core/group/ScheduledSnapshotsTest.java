@@ -3,6 +3,8 @@ package io.siterecovery.failover.core.group;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.diskful;
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.storagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,8 +20,6 @@ import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.snapshot.SnapshotManifests;
 import io.siterecovery.failover.core.snapshot.SnapshotPolicy;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupSpec.SnapshotSchedule;
 import io.siterecovery.model.ResourceJson;
@@ -116,8 +116,8 @@ class ScheduledSnapshotsTest extends SnapshotScene {
     Linstor linstor =
         new Linstor(
             Set.of("n1"),
-            List.of(new Replica("r", "n1", "thin", true, upToDate, false, 1)),
-            Map.of("n1/thin", new Pool(true, free, 1000)),
+            List.of(diskful("r", "n1", "thin", upToDate, false, 1)),
+            Map.of("n1/thin", storagePool(true, free, 1000)),
             Set.of(),
             Map.of());
     assertThat(SnapshotPolicy.holdup(linstor).orElse(""))

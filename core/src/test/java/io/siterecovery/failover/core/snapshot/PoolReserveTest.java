@@ -1,9 +1,10 @@
 package io.siterecovery.failover.core.snapshot;
 
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.storagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.replication.PoolSpace;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.PoolSpace;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,7 @@ class PoolReserveTest {
   void nothing_is_added_to_a_pool_that_is_low_or_unknown(
       long free, long total, double metadata, long written, String why) {
     PoolSpace.Thin thin = new PoolSpace.Thin("vg/thin", OptionalDouble.of(metadata));
-    Pool pool = new Pool(true, free, total, Optional.of(thin));
+    Pool pool = storagePool(true, free, total, Optional.of(thin));
     assertThat(SnapshotPolicy.lackOfRoom("n1/thin", pool, written).orElse(""))
         .contains(why)
         .matches(text -> text.isEmpty() == why.isEmpty());

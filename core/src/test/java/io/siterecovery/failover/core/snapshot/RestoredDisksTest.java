@@ -1,11 +1,12 @@
 package io.siterecovery.failover.core.snapshot;
 
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.diskful;
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.storagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.common.Restores.Placement;
+import io.siterecovery.common.linstor.Pool;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +30,12 @@ class RestoredDisksTest {
       String pending, String known, String online, String missing) {
     Map<String, Pool> pools = new HashMap<>();
     for (String node : known.split(" ", -1)) {
-      pools.put(node + "/vms", new Pool(true, node.charAt(1), 100));
+      pools.put(node + "/vms", storagePool(true, node.charAt(1), 100));
     }
     Linstor linstor =
         new Linstor(
             Set.of(online.split(" ", -1)),
-            List.of(new Replica("restored-1", "e1", "vms", true, true, false, 1)),
+            List.of(diskful("restored-1", "e1", "vms", true, false, 1)),
             pools,
             Set.of(),
             Map.of());

@@ -2,7 +2,7 @@ package io.siterecovery.failover.core.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.failover.core.replication.PoolSpace;
+import io.siterecovery.common.linstor.PoolSpace;
 import io.siterecovery.failover.core.status.PoolReading.Failure;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionZoneStatus;

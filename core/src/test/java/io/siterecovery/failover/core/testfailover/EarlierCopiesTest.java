@@ -1,5 +1,7 @@
 package io.siterecovery.failover.core.testfailover;
 
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.diskful;
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.storagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -8,8 +10,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.common.PointInTime;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import io.siterecovery.failover.core.testfailover.VmHistory.DiskHistory;
 import io.siterecovery.failover.core.testfailover.VmHistory.Saved;
 import io.siterecovery.failover.core.testfailover.VmHistory.Scope;
@@ -236,8 +236,8 @@ class EarlierCopiesTest {
     Linstor linstor =
         new Linstor(
             online,
-            List.of(new Replica("pvc-db-root", "west-1", "thin", true, true, false, 1000)),
-            Map.of("west-1/thin", new Pool(true, freeKib, 2000)),
+            List.of(diskful("pvc-db-root", "west-1", "thin", true, false, 1000)),
+            Map.of("west-1/thin", storagePool(true, freeKib, 2000)),
             Set.of(),
             Map.of());
     return new EarlierCopies(point(time), "shop", "west", Set.of("west-1"), linstor);

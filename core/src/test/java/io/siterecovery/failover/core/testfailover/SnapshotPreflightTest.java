@@ -1,14 +1,16 @@
 package io.siterecovery.failover.core.testfailover;
 
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.diskful;
+import static io.siterecovery.failover.core.testfailover.LinstorObjects.storagePool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.common.VolumeOrigin;
+import io.siterecovery.common.linstor.Pool;
+import io.siterecovery.common.linstor.PoolSpace;
+import io.siterecovery.common.linstor.Replica;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
-import io.siterecovery.failover.core.replication.PoolSpace;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Linstor;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Pool;
-import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Replica;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Verdict;
 import io.siterecovery.failover.core.testfailover.SnapshotPreflight.Wanted;
 import java.time.Instant;
@@ -40,9 +42,9 @@ class SnapshotPreflightTest {
   private final Map<String, Pool> pools =
       new HashMap<>(
           Map.of(
-              "prod-1/thin", new Pool(true, 10 * GIB, 20 * GIB),
-              "dr-1/thin", new Pool(true, 10 * GIB, 20 * GIB),
-              "dr-2/thin", new Pool(true, 10 * GIB, 20 * GIB)));
+              "prod-1/thin", storagePool(true, 10 * GIB, 20 * GIB),
+              "dr-1/thin", storagePool(true, 10 * GIB, 20 * GIB),
+              "dr-2/thin", storagePool(true, 10 * GIB, 20 * GIB)));
   private final Set<String> unfinished = new HashSet<>();
   private final Map<String, VolumeOrigin> owners = new HashMap<>();
   private List<PersistentVolumeFact> active = List.of();
@@ -68,14 +70,14 @@ class SnapshotPreflightTest {
   /** LINSTOR takes snapshots on all nodes, even if the request names only some. */
   @Test
   void one_pool_without_snapshots_anywhere_is_enough_to_refuse() {
-    pools.put("prod-1/thin", new Pool(false, 10 * GIB, 20 * GIB));
+    pools.put("prod-1/thin", storagePool(false, 10 * GIB, 20 * GIB));
     assertThat(evaluate().refusals()).hasSize(2).allMatch(r -> r.contains("node prod-1"));
   }
 
   @Test
   void a_disk_is_left_alone_while_it_is_resized_or_in_another_snapshot() {
     unfinished.add("root");
-    replicas.set(0, new Replica("data", "prod-1", "thin", true, true, true, GIB));
+    replicas.set(0, diskful("data", "prod-1", "thin", true, true, GIB));
     assertThat(evaluate().refusals())
         .containsExactly(
             "disk data-claim (data) is being resized",
@@ -141,19 +143,19 @@ class SnapshotPreflightTest {
 
   @Test
   void copies_need_room_to_be_written_to() {
-    pools.put("dr-2/thin", new Pool(true, GIB / 10, 20 * GIB));
+    pools.put("dr-2/thin", storagePool(true, GIB / 10, 20 * GIB));
     assertThat(evaluate().refusals())
         .containsExactly("storage pool dr-2/thin has 102 MiB free, but the test needs 204 MiB");
   }
 
   @Test
   void how_much_room_copies_need_is_the_deployments_choice() {
-    pools.put("dr-2/thin", new Pool(true, GIB, 20 * GIB));
+    pools.put("dr-2/thin", storagePool(true, GIB, 20 * GIB));
     space = CloneSpace.of(51);
     assertThat(evaluate().refusals())
         .containsExactly("storage pool dr-2/thin has 1024 MiB free, but the test needs 1044 MiB");
     space = CloneSpace.of(0);
-    pools.put("dr-2/thin", new Pool(true, 0, 20 * GIB));
+    pools.put("dr-2/thin", storagePool(true, 0, 20 * GIB));
     assertThat(evaluate().refusals()).isEmpty();
   }
 
@@ -170,16 +172,16 @@ class SnapshotPreflightTest {
 
   private static Pool withMetadataFree(int percent) {
     PoolSpace.Thin thin = new PoolSpace.Thin("vg/thin", OptionalDouble.of(percent));
-    return new Pool(true, 10 * GIB, 20 * GIB, Optional.of(thin));
+    return storagePool(true, 10 * GIB, 20 * GIB, Optional.of(thin));
   }
 
   /** A full pool would also stop production's replicas. */
   @Test
   void copies_go_when_half_of_their_room_is_used_up() {
     List<Replica> copies = List.of(replica("copy", "dr-2", true));
-    pools.put("dr-2/thin", new Pool(true, GIB / 20, 20 * GIB));
+    pools.put("dr-2/thin", storagePool(true, GIB / 20, 20 * GIB));
     assertThat(space.shortage(copies, pools)).isEmpty();
-    pools.put("dr-2/thin", new Pool(true, GIB / 20 - 1, 20 * GIB));
+    pools.put("dr-2/thin", storagePool(true, GIB / 20 - 1, 20 * GIB));
     assertThat(space.shortage(copies, pools))
         .contains(
             "storage pool dr-2/thin has only 51 MiB free, which is needed for the production replicas");
@@ -197,7 +199,7 @@ class SnapshotPreflightTest {
   }
 
   private static Replica replica(String resource, String node, boolean upToDate) {
-    return new Replica(resource, node, "thin", true, upToDate, false, GIB);
+    return diskful(resource, node, "thin", upToDate, false, GIB);
   }
 
   private static VolumeOrigin origin(String pvc) {

@@ -1,4 +1,4 @@
-package io.siterecovery.failover.core.replication;
+package io.siterecovery.common.linstor;
 
 import java.util.Optional;
 import java.util.OptionalDouble;
