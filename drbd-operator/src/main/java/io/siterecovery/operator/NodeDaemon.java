@@ -57,7 +57,7 @@ public final class NodeDaemon implements AutoCloseable {
   private static final class Remembered {
     Memory memory = Memory.NONE;
     long generation;
-    Instant reportedAt = Instant.MIN;
+    Instant reportedAt = Instant.EPOCH;
   }
 
   private final Settings settings;

@@ -128,7 +128,7 @@ public final class TenantWork {
   private boolean started;
 
   /** Deadline until which the initial reconcile of all groups waits for the sites to be listed. */
-  private Instant initialListDeadline = Instant.MIN;
+  private Instant initialListDeadline = Instant.EPOCH;
 
   /**
    * @param jitter randomizes retry delays

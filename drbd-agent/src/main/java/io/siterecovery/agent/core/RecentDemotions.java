@@ -18,7 +18,7 @@ public final class RecentDemotions {
   private static final Duration RECENT = Duration.ofMillis(500);
 
   private final Set<String> withPrimary = new HashSet<>();
-  private Instant until = Instant.MIN;
+  private Instant until = Instant.EPOCH;
 
   /**
    * @param state empty: the resource is gone

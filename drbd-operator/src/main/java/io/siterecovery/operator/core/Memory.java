@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record Memory(boolean attached, boolean connected, String failure, Instant retryAt) {
 
-  public static final Memory NONE = new Memory(false, false, "", Instant.MIN);
+  public static final Memory NONE = new Memory(false, false, "", Instant.EPOCH);
 
   static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -46,6 +46,6 @@ public record Memory(boolean attached, boolean connected, String failure, Instan
 
   /** A changed spec is acted on at once. */
   public Memory withoutFailure() {
-    return new Memory(attached, connected, "", Instant.MIN);
+    return new Memory(attached, connected, "", Instant.EPOCH);
   }
 }

@@ -38,15 +38,14 @@ public final class RequesterPolicyCheck {
         .map(
             _ ->
                 written.stream().allMatch(part -> part.result().isPresent())
-                    ? we.result().user().map(user -> new Trust(latest(written), user))
+                    ? we.result()
+                        .user()
+                        .flatMap(user -> latest(written).map(at -> new Trust(at, user)))
                     : Optional.empty());
   }
 
-  private static Instant latest(List<Future<Optional<Instant>>> written) {
-    return written.stream()
-        .flatMap(part -> part.result().stream())
-        .max(Instant::compareTo)
-        .orElse(Instant.MAX);
+  private static Optional<Instant> latest(List<Future<Optional<Instant>>> written) {
+    return written.stream().flatMap(part -> part.result().stream()).max(Instant::compareTo);
   }
 
   private static Future<Optional<Instant>> lastModified(
@@ -63,7 +62,7 @@ public final class RequesterPolicyCheck {
                     .map(KubernetesJson::tree)
                     .filter(o -> KubernetesJson.covers(o.path("spec"), spec))
                     .filter(o -> hasAll(o, rules))
-                    .map(RequesterPolicyCheck::lastModified))
+                    .flatMap(RequesterPolicyCheck::lastModified))
         .recover(
             e ->
                 e instanceof KubernetesFailure f
@@ -82,15 +81,14 @@ public final class RequesterPolicyCheck {
    * When the object was last modified. Earlier requests are not covered, because the policy may
    * have been weaker then.
    */
-  private static Instant lastModified(JsonNode object) {
+  private static Optional<Instant> lastModified(JsonNode object) {
     JsonNode metadata = object.path("metadata");
     return Stream.concat(
             Stream.of(metadata.path("creationTimestamp")),
             metadata.path("managedFields").valueStream().map(f -> f.path("time")))
         .filter(JsonNode::isTextual)
         .map(time -> Instant.parse(time.asText()))
-        .max(Instant::compareTo)
-        .orElse(Instant.MAX);
+        .max(Instant::compareTo);
   }
 
   private RequesterPolicyCheck() {}

@@ -39,7 +39,7 @@ public final class WriteResumption {
     private boolean longCallInFlight;
     private boolean hangs;
     private boolean warned;
-    private Instant respondedAt = Instant.MIN;
+    private Instant respondedAt = Instant.EPOCH;
   }
 
   private final Supplier<Instant> clock;
@@ -108,12 +108,12 @@ public final class WriteResumption {
 
   /** When LINSTOR had resumed all of these; empty if it has not. */
   public Optional<Instant> resumedAt(Collection<String> resources) {
-    return responseTimes(resources).min(Comparator.naturalOrder()).filter(Instant.MIN::isBefore);
+    return responseTimes(resources).min(Comparator.naturalOrder()).filter(Instant.EPOCH::isBefore);
   }
 
   /** LINSTOR's latest response for any of these; {@link Instant#MIN} if there was none. */
   public Instant lastResponse(Collection<String> resources) {
-    return responseTimes(resources).max(Comparator.naturalOrder()).orElse(Instant.MIN);
+    return responseTimes(resources).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
   }
 
   private Stream<Instant> responseTimes(Collection<String> resources) {

@@ -58,6 +58,7 @@ final class CatchUp {
   /** The new deadline runs from the decision, although the write may have waited in a queue. */
   void advanced(FailoverMemory memory, Instant decidedAt) {
     memory.advancedAt = decidedAt;
+    memory.isInherited = false;
     view.finished(decidedAt, runtime.now());
   }
 

@@ -44,6 +44,9 @@ final class FailoverMemory {
   /** When this instance last decided on a state with a deadline of its own. */
   @Nullable Instant advancedAt;
 
+  /** Whether this instance has neither stored a step of the failover nor taken it over. */
+  boolean isInherited = true;
+
   CatchUp.@Nullable FactsEnd factsEnd;
 
   private @Nullable Instant fenceTriedSince;

@@ -24,6 +24,7 @@ import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Reprotection;
 import io.siterecovery.failover.core.failover.StaleView;
 import io.siterecovery.failover.core.failover.StepScope;
+import io.siterecovery.failover.core.failover.Takeover;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -361,7 +362,7 @@ public final class Failovers implements Capability {
     Decision decided =
         observer.staleBecause(observed.now()).isPresent()
             ? new Decision(state, List.of())
-            : lag.decide(state, s -> decisions.step(s, observed, runtime.tenant()));
+            : lag.decide(state, s -> decide(s, observed, memory));
     boolean sourceUndetermined = observer.isUndetermined(state.accepted().source(), observed.now());
     Decision decision =
         StaleView.givesUpEarly(extended, decided, observed, sourceUndetermined)
@@ -391,6 +392,16 @@ public final class Failovers implements Capability {
     boolean stopped = StepScope.of(state, observed).source().allStopped();
     return decision.effects().stream()
         .anyMatch(e -> FailoverEffectExecutor.hasResult(e, memory, stopped));
+  }
+
+  /** A step that another instance has stored first gets a new deadline. */
+  private Decision decide(Active state, Observation observed, FailoverMemory memory) {
+    Optional<Active> renewed =
+        memory.isInherited ? Takeover.renewed(state, observed) : Optional.empty();
+    memory.isInherited = renewed.isPresent();
+    return renewed
+        .map(next -> new Decision(next, List.of()))
+        .orElseGet(() -> decisions.step(state, observed, runtime.tenant()));
   }
 
   /** Stores the next state. If another write to the Failover wins, the decision is made again. */

@@ -91,7 +91,7 @@ final class AffinityWrites {
   /** KubeVirt lets every authenticated user list its resource, so this needs no role of ours. */
   private Future<Boolean> updatesLive(String cluster) {
     Instant now = ports.clock().instant();
-    if (now.isBefore(stagedUntil.getOrDefault(cluster, Instant.MIN))) {
+    if (now.isBefore(stagedUntil.getOrDefault(cluster, Instant.EPOCH))) {
       return Future.succeededFuture(false);
     }
     return ports

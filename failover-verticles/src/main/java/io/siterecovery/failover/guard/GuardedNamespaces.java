@@ -37,7 +37,7 @@ final class GuardedNamespaces {
   private final String deployment;
   private final Map<String, Stored> stored = new HashMap<>();
   private final Set<String> refused = new HashSet<>();
-  private Instant listedAt = Instant.MIN;
+  private Instant listedAt = Instant.EPOCH;
   private boolean mayList;
 
   GuardedNamespaces(KubernetesApi cluster, String deployment) {
@@ -46,7 +46,7 @@ final class GuardedNamespaces {
   }
 
   void invalidate() {
-    listedAt = Instant.MIN;
+    listedAt = Instant.EPOCH;
   }
 
   void refresh(Instant now) {
@@ -88,7 +88,7 @@ final class GuardedNamespaces {
 
   /** Whether the cluster has refused a guard there. It is asked again after the next refresh. */
   boolean isRefused(String namespace) {
-    return !listedAt.equals(Instant.MIN) && (!mayList || refused.contains(namespace));
+    return !listedAt.equals(Instant.EPOCH) && (!mayList || refused.contains(namespace));
   }
 
   /**

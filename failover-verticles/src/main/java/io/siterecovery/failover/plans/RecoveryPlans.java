@@ -149,7 +149,7 @@ public final class RecoveryPlans implements Capability {
 
   /** Finished runs may be kept for years, so only those that the status lacks are parsed. */
   private List<Run> newRuns(String plan, RecoveryPlanStatus status) {
-    Instant until = status.history() == null ? Instant.MIN : status.history().until();
+    Instant until = status.history() == null ? Instant.EPOCH : status.history().until();
     return runs.cached().stream()
         .filter(run -> measuredPlan(run).filter(plan::equals).isPresent())
         .filter(run -> Instant.parse(statusField(run, "finishedAt")).isAfter(until))

@@ -46,7 +46,7 @@ public final class StoragePools implements Capability {
   private final Consumer<List<PoolReading>> listener;
   private final ReconcileQueue<String> queue;
   private Set<Replica> lastRead = Set.of();
-  private Instant due = Instant.MIN;
+  private Instant due = Instant.EPOCH;
   private long disksVersion = -1;
 
   public StoragePools(DeploymentServices services, Consumer<List<PoolReading>> listener) {

@@ -2,11 +2,8 @@ package io.siterecovery.failover.runtime;
 
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
-import io.siterecovery.platform.Metric;
-import io.siterecovery.platform.Metric.Label;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +60,7 @@ final class ReconcileErrors {
       return new Streak(failures, since, reason, now);
     }
     if (!is(error, Reason.CONFLICT)) {
-      counters.count(Metric.RECONCILE_ERRORS, Map.of(Label.CAUSE, isApi ? "api" : "internal"));
+      counters.countError(error);
     }
     if (before != null && before.reason().equals(reason) && now.isBefore(before.nextLogAt())) {
       return new Streak(failures, since, reason, before.nextLogAt());

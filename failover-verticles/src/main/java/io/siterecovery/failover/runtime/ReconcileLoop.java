@@ -32,7 +32,7 @@ public final class ReconcileLoop {
   private final RandomGenerator jitter;
   private final Step step;
   private final Debouncer debouncer;
-  private Instant notBefore = Instant.MIN;
+  private Instant notBefore = Instant.EPOCH;
   private boolean running;
   private boolean enqueued;
   private boolean closed;

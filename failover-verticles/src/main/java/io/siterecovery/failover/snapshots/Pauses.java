@@ -39,7 +39,7 @@ final class Pauses {
   private final WriteResumption calls;
   private final Map<String, Instant> pausedSince = new HashMap<>();
   private final Map<String, Instant> calledAt = new HashMap<>();
-  private Instant cleanupDue = Instant.MIN;
+  private Instant cleanupDue = Instant.EPOCH;
 
   Pauses(LinstorApi linstor, Supplier<Instant> clock) {
     this.linstor = linstor;
@@ -72,7 +72,7 @@ final class Pauses {
     Instant since = pausedSince.getOrDefault(resource, now);
     return now.isAfter(since.plus(PATIENCE))
         && (now.isBefore(since.plus(URGENT_FOR))
-            || !now.isBefore(calledAt.getOrDefault(resource, Instant.MIN).plus(SLOW_INTERVAL)));
+            || !now.isBefore(calledAt.getOrDefault(resource, Instant.EPOCH).plus(SLOW_INTERVAL)));
   }
 
   private void cleanUp(Instant now) {

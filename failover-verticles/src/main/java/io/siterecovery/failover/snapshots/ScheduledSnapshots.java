@@ -269,7 +269,7 @@ public final class ScheduledSnapshots implements Capability {
   }
 
   private boolean isResting(GroupId group) {
-    return runtime.now().isBefore(notBefore.getOrDefault(group, Instant.MIN));
+    return runtime.now().isBefore(notBefore.getOrDefault(group, Instant.EPOCH));
   }
 
   private void leaveLine(GroupId group) {

@@ -75,7 +75,7 @@ final class SnapshotStore {
       listedAt.keySet().removeIf(listing -> listing.group().equals(group));
     }
     Listing listing = new Listing(group, site);
-    if (listedAt.getOrDefault(listing, Instant.MIN).plus(LIST_INTERVAL).isBefore(now)) {
+    if (listedAt.getOrDefault(listing, Instant.EPOCH).plus(LIST_INTERVAL).isBefore(now)) {
       List<Snapshot> listed = new ArrayList<>(list(group, vms, site, ResourceKind.VM_SNAPSHOT));
       if (observed.sites().stream()
           .flatMap(one -> one.members().stream())
@@ -154,7 +154,7 @@ final class SnapshotStore {
                     kind,
                     KubernetesJson.mapper()
                         .convertValue(manifest, GenericKubernetesResource.class)));
-    listedAt.put(new Listing(group, site), Objects.requireNonNullElse(listed, Instant.MIN));
+    listedAt.put(new Listing(group, site), Objects.requireNonNullElse(listed, Instant.EPOCH));
     read(site, kind, created).ifPresent(snapshot -> update(group, all -> all.with(snapshot)));
   }
 

@@ -102,7 +102,7 @@ public final class Zones implements Capability {
   private final Instant startedAt;
   private boolean dirty;
   private boolean awaitsView;
-  private Instant reportDue = Instant.MIN;
+  private Instant reportDue = Instant.EPOCH;
   private Consumer<ProtectionZoneStatus> listener = _ -> {};
 
   /** The findings that events have announced; null until this instance has written a status. */
@@ -186,7 +186,7 @@ public final class Zones implements Capability {
   }
 
   private void reportNow() {
-    reportDue = Instant.MIN;
+    reportDue = Instant.EPOCH;
     sites.enqueue();
   }
 

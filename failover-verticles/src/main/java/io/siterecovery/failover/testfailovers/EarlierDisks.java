@@ -101,7 +101,7 @@ record EarlierDisks(TestContext test, LinstorApi linstor, KubernetesApi site, Se
             .flatMap(one -> one.pvc().stream())
             .map(pvc -> pvc.meta().createdAt())
             .max(Comparator.naturalOrder())
-            .orElse(Instant.MIN);
+            .orElse(Instant.EPOCH);
     return new DiskHistory(
         disk.claim(),
         disk.resource(),

@@ -40,7 +40,7 @@ final class SnapshotRequest {
   private final WriteResumption resumption;
   private Request state = new Request.Unknown();
   private boolean interrupted;
-  private Instant respondedAt = Instant.MIN;
+  private Instant respondedAt = Instant.EPOCH;
 
   /** Whether LINSTOR may still work on the request, and suspend writes again. */
   private boolean mayBeRunning = true;

@@ -188,13 +188,13 @@ final class GroupMembership {
     if (others.isEmpty()) {
       return Optional.empty();
     }
-    Instant since = register.definition(group).map(d -> d.meta().createdAt()).orElse(Instant.MAX);
+    Optional<Instant> since = register.definition(group).map(d -> d.meta().createdAt());
     return others.stream()
         .filter(
             other ->
                 register
                     .definition(other)
-                    .filter(d -> d.meta().createdAt().isBefore(since))
+                    .filter(d -> since.map(d.meta().createdAt()::isBefore).orElse(true))
                     .filter(d -> GroupRegister.names(d.spec()).contains(vm))
                     .isPresent())
         .map(GroupId::toString)

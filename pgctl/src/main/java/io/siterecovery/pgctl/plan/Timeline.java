@@ -32,7 +32,7 @@ public final class Timeline {
   private final String run;
   private final RecoveryRunSpec spec;
   private final ProgressPrinter printer;
-  private Instant latest = Instant.MIN;
+  private Instant latest = Instant.EPOCH;
 
   public Timeline(ProgressPrinter printer, String run, RecoveryRunSpec spec) {
     this.printer = printer;
@@ -108,7 +108,7 @@ public final class Timeline {
     Instant began =
         Objects.requireNonNullElse(
             step.startedAt(),
-            latest.equals(Instant.MIN) ? Objects.requireNonNull(status.startedAt()) : latest);
+            latest.equals(Instant.EPOCH) ? Objects.requireNonNull(status.startedAt()) : latest);
     Instant ended = endOf(step).orElse(began);
     String outcome = String.valueOf(step.message());
     return Optional.ofNullable(

@@ -25,10 +25,13 @@ final class Interruption implements WriteInterceptor {
   /** The instance that continues. */
   enum Successor {
     SAME,
-    ANOTHER
+    ANOTHER,
+    /** The same, once every default timeout but the one for an operator has passed. */
+    LATE
   }
 
   private static final long STARTS_AGAIN = 500 * EventQueue.MILLI;
+  private static final long LONG_OUTAGE = 310 * EventQueue.SECOND;
   private static final long HAS_LANDED = 50 * EventQueue.MILLI;
   private static final long ASLEEP = 20 * EventQueue.SECOND;
 
@@ -81,9 +84,10 @@ final class Interruption implements WriteInterceptor {
   private void goesOn(Process process, ControlPlane processes) {
     boolean ends = how != Mode.HEARS_NOTHING;
     switch (who) {
-      case SAME -> {
+      case SAME, LATE -> {
         if (ends) {
-          events.after(STARTS_AGAIN, () -> processes.restart(process));
+          events.after(
+              who == Successor.LATE ? LONG_OUTAGE : STARTS_AGAIN, () -> processes.restart(process));
         }
       }
       case ANOTHER -> {

@@ -427,7 +427,9 @@ public final class Schedule {
     for (Throwable t = thrown; t != null; t = t.getCause()) {
       text.append("\n  ").append(t);
       for (StackTraceElement frame : t.getStackTrace()) {
-        if (frame.getClassName().startsWith("io.siterecovery")) {
+        // A seed's second run is compared with its first, and starts from another line of Job.
+        if (frame.getClassName().startsWith("io.siterecovery")
+            && !frame.getClassName().startsWith(Job.class.getName())) {
           text.append("\n    at ").append(frame);
         }
       }

@@ -6,7 +6,9 @@ import io.siterecovery.simulator.Interruption.Mode;
 import io.siterecovery.simulator.Interruption.Successor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -35,6 +37,31 @@ class InterruptionTest {
     interrupt(operation, 1);
   }
 
+  /** Until a failover has locked its group, it has changed nothing, and expires like a request. */
+  @Test
+  void a_failover_that_has_locked_its_group_outlasts_a_long_outage() {
+    List<String> writes = new ArrayList<>();
+    Workers.ALL.run(
+        List.of(job(Operation.PLANNED, 0, Mode.ENDS_AFTER, Successor.SAME)).iterator(),
+        (_, outcome) -> writes.addAll(outcome.runTrace()));
+    List<Job> jobs =
+        IntStream.rangeClosed(1, writes.size())
+            .dropWhile(at -> !writes.get(at - 1).contains("GroupOwnership"))
+            .mapToObj(at -> job(Operation.PLANNED, at, Mode.ENDS_AFTER, Successor.LATE))
+            .toList();
+    List<String> others = new ArrayList<>();
+    Workers.ALL.run(
+        jobs.iterator(),
+        (job, outcome) -> {
+          if (outcome.violation().isPresent()
+              || !outcome.results().toString().contains(Operation.PLANNED.end())) {
+            others.add(job.written() + ": " + outcome.violation() + outcome.results());
+          }
+        });
+    assertThat(jobs).as("of " + writes).hasSizeGreaterThan(5);
+    assertThat(others).as("of " + writes).isEmpty();
+  }
+
   private static void interrupt(Operation operation, int oneOf) {
     List<Outcome> calm = new ArrayList<>();
     Workers.ALL.run(
@@ -47,7 +74,7 @@ class InterruptionTest {
     int number = 0;
     for (int at = 1; at <= undisturbed.runTrace().size(); at++) {
       for (Mode how : Mode.values()) {
-        for (Successor who : Successor.values()) {
+        for (Successor who : List.of(Successor.SAME, Successor.ANOTHER)) {
           if ((number++ + at) % oneOf == 0) {
             jobs.add(job(operation, at, how, who));
           }

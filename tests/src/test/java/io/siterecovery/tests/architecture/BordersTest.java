@@ -214,6 +214,17 @@ class BordersTest {
           .should()
           .callMethod(Thread.class, "sleep", long.class);
 
+  @ArchTest
+  static final ArchRule no_instant_overflows =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.siterecovery.tests..")
+          .should()
+          .getField(Instant.class, "MIN")
+          .orShould()
+          .getField(Instant.class, "MAX")
+          .because("arithmetic on them throws; use an Optional, or Instant.EPOCH for long ago");
+
   /** A call by position would have to change whenever the record gains a component. */
   @ArchTest
   static void records_with_a_builder_are_created_by_it(JavaClasses all) {

@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.model.FailoverSpec.FromSnapshot;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -152,6 +153,16 @@ public record AcceptedFailover(
   /** When the failover ends if no step has a deadline of its own. */
   Instant deadline() {
     return startedAt.plus(limits.failover());
+  }
+
+  /**
+   * How long to wait for commands. A planned failover waits no longer than the failover timeout,
+   * because its VMs are down while it waits, and a rollback can start them at the source.
+   */
+  Duration operatorTimeout() {
+    return isEmergency() || limits.operator().compareTo(limits.failover()) < 0
+        ? limits.operator()
+        : limits.failover();
   }
 
   /**

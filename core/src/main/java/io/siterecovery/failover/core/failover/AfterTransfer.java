@@ -69,18 +69,13 @@ final class AfterTransfer {
     return new StartingVms(accepted, work, startDeadline());
   }
 
-  Instant startDeadline() {
+  private Instant startDeadline() {
     return observed.now().plus(startTimeout(observed.target(), accepted.limits()));
   }
 
   static Duration startTimeout(Observation.Side target, FailoverTimeouts limits) {
     Duration usual = target.startTimeout(limits.start());
     return target.closedNodes().isEmpty() ? usual : usual.plus(STARTUP_TAINT);
-  }
-
-  /** The same plan with a new window, for an instance that has taken over. */
-  TaintRemovalRecord withNewWindow(TaintRemovalRecord work) {
-    return new TaintRemovalRecord(windowEnd(), work.removed(), work.despite(), work.waitsFor());
   }
 
   private Instant windowEnd() {

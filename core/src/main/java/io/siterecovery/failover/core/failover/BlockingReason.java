@@ -22,7 +22,6 @@ import io.siterecovery.failover.core.refusal.ManualAction;
 import io.siterecovery.failover.core.refusal.SuspendedIo;
 import io.siterecovery.failover.core.repair.DrbdCommands;
 import io.siterecovery.failover.core.status.Outage;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,7 +40,9 @@ public final class BlockingReason {
     if (outage.isPresent()) {
       return of(outage.get());
     }
-    FailoverState atTheDeadline = Preflight.evaluate(new Pending(Instant.MIN), request, observed);
+    FailoverState atTheDeadline =
+        Preflight.evaluate(
+            new Pending(FailoverTimeouts.justPassed(observed.now())), request, observed);
     Optional<String> why =
         atTheDeadline instanceof Failed failed
             ? Optional.of(soFar(failed.why()))
@@ -79,10 +80,7 @@ public final class BlockingReason {
               + VmMessages.hint(AfterTransfer.obstacles(s.accepted(), observed));
       case RollingBack _ -> namesOfVmsNot(Power.UP, observed.source());
       case Proving s when s.held() -> "";
-      case Proving s -> {
-        Proving late = new Proving(s.accepted(), s.proofFrom(), Instant.MIN);
-        yield late(s, FailoverPolicy.decide(late, observed, deployment).next());
-      }
+      case Proving s -> late(s, FailoverPolicy.atDeadline(s, observed, deployment));
       case AwaitingOperator s -> besidesCommands(s, observed, deployment);
       case Closing _, Granting _, RemovingTaints _ -> "";
     };
@@ -113,9 +111,7 @@ public final class BlockingReason {
           ? ""
           : "node agents cannot run these commands: " + pending.get().whyManual();
     }
-    AwaitingOperator late =
-        new AwaitingOperator(s.accepted(), s.proofFrom(), s.commands(), Instant.MIN);
-    return FailoverPolicy.decide(late, observed, deployment).next() instanceof RollingBack undone
+    return FailoverPolicy.atDeadline(s, observed, deployment) instanceof RollingBack undone
         ? "waiting: " + soFar(undone.why())
         : "";
   }

@@ -63,6 +63,20 @@ public final class FailoverPolicy {
         .decide(state);
   }
 
+  /** What would follow the step if its time were up now, whichever instance has the group. */
+  static FailoverState atDeadline(Active state, Observation observed, String deployment) {
+    FailoverPolicy policy =
+        new FailoverPolicy(state.accepted(), StepScope.of(state, observed), deployment);
+    Active late = state.withDeadline(FailoverTimeouts.justPassed(observed.now()));
+    return observed
+        .ownership()
+        .filter(_ -> observed.frozen().isEmpty())
+        .filter(current -> current.ownership().isLockedBy(state.accepted().uid()))
+        .map(current -> policy.step(late, current))
+        .orElseGet(() -> policy.decide(late))
+        .next();
+  }
+
   /** The DRBD commands that the step waits for. */
   static Optional<PendingCommands> pending(
       AwaitingOperator state, Observation observed, String deployment) {
@@ -105,11 +119,14 @@ public final class FailoverPolicy {
           : stay(state);
     }
     if (lockedByUs && !ownership.actsFor(observed.instanceId())) {
-      Active renewed = withRenewedDeadline(state);
-      return renewed.deadline().isAfter(state.deadline())
-          ? moveTo(renewed)
-          : stay(state, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
+      return stay(state, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
     }
+    return step(state, current);
+  }
+
+  private Decision step(Active state, ObservedOwnership current) {
+    Ownership ownership = current.ownership();
+    boolean lockedByUs = ownership.isLockedBy(accepted.uid());
     if (lockedByUs
         && observed.hold() == Observation.Hold.PREEMPTED
         && !ownership.owner().isAt(accepted.target())) {
@@ -211,34 +228,6 @@ public final class FailoverPolicy {
         : stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
   }
 
-  /**
-   * Extends a deadline that passed, or nearly passed, while no instance was running. The next
-   * instance needs time to write its own fencing tokens and to observe the clusters.
-   */
-  private Active withRenewedDeadline(Active state) {
-    if (!observed.isPast(state.deadline().minus(accepted.limits().afterTakeover()))) {
-      return state;
-    }
-    Instant data =
-        FailoverTimeouts.earlier(
-            observed.now().plus(accepted.limits().data()), accepted.deadline());
-    return switch (state) {
-      case Closing _, StoppingVms _, AwaitingOperator _ -> state;
-      case Proving s when s.held() || observed.isPast(data) -> s;
-      case Proving s -> new Proving(accepted, s.proofFrom(), data);
-      case Granting s when observed.isPast(data) -> s;
-      case Granting s -> new Granting(accepted, s.proofFrom(), s.by(), s.overridden(), data);
-      case RemovingTaints s -> new RemovingTaints(accepted, afterTransfer.withNewWindow(s.work()));
-      case StartingVms s ->
-          new StartingVms(
-              accepted,
-              s.work().map(afterTransfer::withNewWindow),
-              s.waiting(),
-              afterTransfer.startDeadline());
-      case RollingBack s -> new RollingBack(accepted, s.why(), s.waiting(), rollback.deadline());
-    };
-  }
-
   private Decision close(Closing s, ObservedOwnership current) {
     Ownership ownership = current.ownership();
     if (ownership.lock().isPresent()) {
@@ -296,7 +285,7 @@ public final class FailoverPolicy {
       // to confirm that they are not writing.
       return observed.topicEnds().isEmpty()
           ? stay(s, new ReadTopicEnds())
-          : verificationSteps.begin(observed.topicEnds().get());
+          : verificationSteps.begin(observed.topicEnds().get(), s.deadline());
     }
     if (!accepted.isEmergency() && !observed.obstacles().isEmpty()) {
       // The target has changed since preflight, and this is the last moment at which the VMs
@@ -324,7 +313,7 @@ public final class FailoverPolicy {
         observed.source().allStopped()
             || (accepted.isEmergency() && !observed.source().reachable());
     if (down && observed.topicEnds().isPresent()) {
-      return verificationSteps.begin(observed.topicEnds().get());
+      return verificationSteps.begin(observed.topicEnds().get(), s.deadline());
     }
     if (observed.isPast(s.deadline()) && down) {
       return rollback.begin(

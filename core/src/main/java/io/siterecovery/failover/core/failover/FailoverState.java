@@ -55,6 +55,20 @@ public sealed interface FailoverState {
 
     /** When this step times out. */
     Instant deadline();
+
+    default Active withDeadline(Instant end) {
+      return switch (this) {
+        case Closing s -> new Closing(s.accepted(), end);
+        case StoppingVms s -> new StoppingVms(s.accepted(), end);
+        case Proving s -> new Proving(s.accepted(), s.proofFrom(), s.held(), end);
+        case AwaitingOperator s ->
+            new AwaitingOperator(s.accepted(), s.proofFrom(), s.commands(), end);
+        case Granting s -> new Granting(s.accepted(), s.proofFrom(), s.by(), s.overridden(), end);
+        case RemovingTaints s -> new RemovingTaints(s.accepted(), s.work().withEnd(end));
+        case StartingVms s -> new StartingVms(s.accepted(), s.work(), s.waiting(), end);
+        case RollingBack s -> new RollingBack(s.accepted(), s.why(), s.waiting(), end);
+      };
+    }
   }
 
   sealed interface Finished extends FailoverState {}

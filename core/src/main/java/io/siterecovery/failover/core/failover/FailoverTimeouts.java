@@ -3,7 +3,6 @@ package io.siterecovery.failover.core.failover;
 import io.siterecovery.model.ApiGroups;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -40,12 +39,9 @@ public record FailoverTimeouts(
   /** The annotation with the seconds by which a run extends the hold of one of its Failovers. */
   public static final String HOLD_EXTENSION = ApiGroups.PREFIX + "hold-extension";
 
-  /**
-   * The time that a step must have left when another instance takes it over. It is less than any
-   * renewed deadline allows, so that a deadline is not renewed again at once.
-   */
-  Duration afterTakeover() {
-    return Collections.min(List.of(data, start, taints)).dividedBy(2);
+  /** A deadline with which a step shows how it would time out. */
+  static Instant justPassed(Instant now) {
+    return now.minusNanos(1);
   }
 
   static Instant earlier(Instant a, Instant b) {

@@ -11,7 +11,6 @@ import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -149,30 +148,16 @@ public record Lag(boolean behind, Duration lost) {
     Duration by = lost.compareTo(max) < 0 ? lost : max;
     Instant later = state.deadline().plus(by);
     return switch (state) {
-      case Closing(var accepted, _) -> new Closing(accepted, later);
-      case StoppingVms(var accepted, _) -> new StoppingVms(accepted, later);
       // A hold waits for a person, and ends at a fixed time.
       case Proving s when s.held() -> s;
-      case Proving(var accepted, var from, var held, _) -> new Proving(accepted, from, held, later);
-      case AwaitingOperator(var accepted, var from, var commands, _) ->
-          new AwaitingOperator(accepted, from, commands, later);
-      case Granting(var accepted, var from, var rule, var overridden, _) ->
-          new Granting(accepted, from, rule, overridden, later);
-      case RemovingTaints(var accepted, var work) -> new RemovingTaints(accepted, extend(work, by));
       case StartingVms(var accepted, var work, var waiting, _) ->
-          new StartingVms(accepted, work.map(w -> extend(w, by)), waiting, later);
-      case RollingBack(var accepted, var why, var waiting, _) ->
-          new RollingBack(accepted, why, waiting, later);
+          new StartingVms(accepted, work.map(w -> w.withEnd(w.until().plus(by))), waiting, later);
+      case Active s -> s.withDeadline(later);
     };
   }
 
-  private static TaintRemovalRecord extend(TaintRemovalRecord work, Duration by) {
-    return new TaintRemovalRecord(
-        work.until().plus(by), work.removed(), work.despite(), work.waitsFor());
-  }
-
   /** The VMs of a planned failover are down meanwhile, and can start again at the source. */
-  private static Duration maxExtension(AcceptedFailover accepted) {
+  static Duration maxExtension(AcceptedFailover accepted) {
     return accepted.isEmergency() ? accepted.limits().operator() : accepted.limits().failover();
   }
 }

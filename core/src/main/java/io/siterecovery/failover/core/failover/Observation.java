@@ -426,9 +426,4 @@ public record Observation(
   boolean isPast(Instant deadline) {
     return now.isAfter(deadline);
   }
-
-  /** The deadline for VMs that begin to start now. */
-  Instant stepEnds(Side side, FailoverTimeouts limits) {
-    return now.plus(side.startTimeout(limits.start()));
-  }
 }

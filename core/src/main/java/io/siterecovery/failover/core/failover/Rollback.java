@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.refusal.PendingVms;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -44,15 +45,18 @@ final class Rollback {
     return Decision.of(new RollingBack(accepted, new Refusal(cause), deadline()));
   }
 
+  private Instant deadline() {
+    return observed.now().plus(timeout(accepted, observed));
+  }
+
   /**
-   * The deadline is short after an emergency failover, because the user may have to start another
-   * one before VMs can run anywhere.
+   * The time is short after an emergency failover, because the user may have to start another one
+   * before VMs can run anywhere.
    */
-  Instant deadline() {
-    Instant usual = observed.stepEnds(observed.source(), accepted.limits());
-    return accepted.isEmergency()
-        ? FailoverTimeouts.earlier(usual, observed.now().plus(accepted.limits().data()))
-        : usual;
+  static Duration timeout(AcceptedFailover accepted, Observation observed) {
+    Duration usual = observed.source().startTimeout(accepted.limits().start());
+    Duration data = accepted.limits().data();
+    return accepted.isEmergency() && data.compareTo(usual) < 0 ? data : usual;
   }
 
   Decision next(RollingBack s, ObservedOwnership current) {

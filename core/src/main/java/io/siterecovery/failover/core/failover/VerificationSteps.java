@@ -18,6 +18,7 @@ import io.siterecovery.failover.core.repair.DrbdCommands;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -151,11 +152,13 @@ final class VerificationSteps {
 
   /**
    * @param proofFrom ends of the agents' topics after Close; only later reports count
+   * @param before the deadline of the previous step, which a takeover may have moved beyond that of
+   *     the failover
    */
-  Decision begin(Map<String, Long> proofFrom) {
+  Decision begin(Map<String, Long> proofFrom, Instant before) {
     Instant deadline = observed.now().plus(accepted.limits().data());
     Instant soonest = observed.now().plus(MIN_PROOF_TIME);
-    Instant latest = accepted.deadline().isAfter(soonest) ? accepted.deadline() : soonest;
+    Instant latest = Collections.max(List.of(accepted.deadline(), before, soonest));
     return Decision.of(
         new Proving(accepted, proofFrom, FailoverTimeouts.earlier(deadline, latest)));
   }
@@ -188,7 +191,7 @@ final class VerificationSteps {
       return inspectSource(s);
     }
     // VMs that are ready wait for node agents, which take seconds, but not for a user.
-    Instant deadline = observed.now().plus(operatorTimeout());
+    Instant deadline = observed.now().plus(accepted.operatorTimeout());
     if (results.commands().isEmpty()
         || (results.anyVerified() && !pending(results, deadline).awaitsAgents())) {
       return transferVerifiedOrRollBack(results, s.proofFrom(), evidence);
@@ -196,20 +199,9 @@ final class VerificationSteps {
     return Decision.of(awaitingOperator(results, s.proofFrom(), deadline));
   }
 
-  /**
-   * How long to wait for commands. A planned failover waits no longer than the failover timeout,
-   * because its VMs are down while it waits, and a rollback can start them at the source.
-   */
-  private Duration operatorTimeout() {
-    FailoverTimeouts limits = accepted.limits();
-    return accepted.isEmergency() || limits.operator().compareTo(limits.failover()) < 0
-        ? limits.operator()
-        : limits.failover();
-  }
-
   private PendingCommands pending(VerificationByVm results, Instant deadline) {
     return PendingCommands.since(
-        deadline.minus(operatorTimeout()), accepted, results.commands(), observed.now());
+        deadline.minus(accepted.operatorTimeout()), accepted, results.commands(), observed.now());
   }
 
   /** The commands that this step waits for now. */

@@ -145,7 +145,7 @@ public record DiskTimes(String vm, String reason, String finding) {
             .flatMap(disk -> disk.copy().until().stream())
             .max(Comparator.naturalOrder())
             .map(newest -> newest.minus(Links.NOTICED_WITHIN))
-            .orElse(Instant.MIN);
+            .orElse(Instant.EPOCH);
     return incomplete.stream()
         .filter(disk -> disk.copy().until().filter(limit::isAfter).isPresent())
         .toList();
@@ -154,7 +154,7 @@ public record DiskTimes(String vm, String reason, String finding) {
   /** The oldest first, so that a truncated text keeps the disks that matter. */
   private static String times(List<Disk> disks) {
     return disks.stream()
-        .sorted(Comparator.comparing(disk -> disk.copy().until().orElse(Instant.MIN)))
+        .sorted(Comparator.comparing(disk -> disk.copy().until().orElse(Instant.EPOCH)))
         .map(Disk::described)
         .collect(Collectors.joining(", "));
   }

@@ -54,7 +54,7 @@ final class PromotionPlacement {
   private List<NodeReport> latest(String resource, List<NodeReport> among, List<String> disks) {
     Comparator<NodeReport> recency =
         Comparator.<NodeReport>comparingLong(report -> -marked(report.node(), disks))
-            .thenComparing(report -> lostAt.getOrDefault(report.node(), Instant.MIN));
+            .thenComparing(report -> lostAt.getOrDefault(report.node(), Instant.EPOCH));
     DataAge age = age(resource);
     Predicate<NodeReport> isLatest =
         report ->

@@ -26,6 +26,10 @@ public record TaintRemovalRecord(
     return new TaintRemovalRecord(end, List.of(), List.of(), "");
   }
 
+  public TaintRemovalRecord withEnd(Instant end) {
+    return new TaintRemovalRecord(end, removed, despite, waitsFor);
+  }
+
   public boolean covers(NodeTaint taint) {
     return removed.contains(taint.toString());
   }

@@ -149,7 +149,7 @@ public record CopyWarnings(List<JsonNode> events, List<JsonNode> vms, List<JsonN
     return Stream.of("/series/lastObservedTime", "/lastTimestamp", "/eventTime")
         .flatMap(field -> parse(event.at(field).asText()).stream())
         .findFirst()
-        .orElse(Instant.MIN);
+        .orElse(Instant.EPOCH);
   }
 
   private static Optional<Instant> parse(String text) {

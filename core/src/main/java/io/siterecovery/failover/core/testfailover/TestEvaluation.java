@@ -10,6 +10,7 @@ import io.siterecovery.model.UserText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -111,17 +112,18 @@ public final class TestEvaluation {
    * The time from the start of the first copy until the last one ran; empty if not all copies ran.
    */
   static Optional<Duration> recovery(List<Machine> machines) {
-    Instant begun = Instant.MAX;
-    Instant ready = Instant.MIN;
+    List<Instant> begun = new ArrayList<>();
+    List<Instant> ready = new ArrayList<>();
     for (Machine machine : machines) {
       if (machine.since() == null || machine.seconds() == null) {
         return Optional.empty();
       }
-      Instant up = machine.since().plusSeconds(machine.seconds());
-      begun = machine.since().isBefore(begun) ? machine.since() : begun;
-      ready = up.isAfter(ready) ? up : ready;
+      begun.add(machine.since());
+      ready.add(machine.since().plusSeconds(machine.seconds()));
     }
-    return machines.isEmpty() ? Optional.empty() : Optional.of(Duration.between(begun, ready));
+    return machines.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Duration.between(Collections.min(begun), Collections.max(ready)));
   }
 
   private static String compared(Duration took, Optional<Duration> estimate) {

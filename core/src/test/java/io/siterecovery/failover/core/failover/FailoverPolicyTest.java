@@ -2,7 +2,6 @@ package io.siterecovery.failover.core.failover;
 
 import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.GROUP;
-import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.accepted;
@@ -19,7 +18,6 @@ import io.siterecovery.failover.core.failover.Effect.ReadTopicEnds;
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
 import io.siterecovery.failover.core.failover.Effect.TryFence;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
-import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
@@ -305,21 +303,9 @@ class FailoverPolicyTest extends FailoverScene {
   }
 
   @Test
-  void an_instance_that_takes_over_observes_before_it_gives_up() {
+  void an_instance_that_takes_over_records_itself_before_it_gives_up() {
     world.instance = "them";
-    Decision renewed = decide(new Proving(accepted(), CLOSED_AT, PAST));
-    assertThat(renewed.next()).isEqualTo(new Proving(accepted(), CLOSED_AT, NOW.plusSeconds(30)));
-    assertThat(renewed.effects()).isEmpty();
-    Decision taken = decide((Active) renewed.next());
+    Decision taken = decide(new Proving(accepted(), CLOSED_AT, PAST));
     assertThat(((WriteOwnership) taken.effects().getFirst()).next().actsFor("them")).isTrue();
-  }
-
-  @Test
-  void it_also_renews_a_deadline_that_leaves_no_time_to_write_its_fencing_tokens() {
-    world.instance = "them";
-    assertThat(decide(new Granting(accepted(), CLOSED_AT, Rule.P, NOW.plusSeconds(3))).next())
-        .isEqualTo(new Granting(accepted(), CLOSED_AT, Rule.P, NOW.plusSeconds(30)));
-    Granting inTime = new Granting(accepted(), CLOSED_AT, Rule.P, NOW.plusSeconds(16));
-    assertThat(decide(inTime).next()).isEqualTo(inTime);
   }
 }

@@ -105,13 +105,13 @@ final class ReadPosition {
   private final String siteId;
   private List<Instant> expiries = List.of();
   private long nextOffset;
-  private Instant readUntil = Instant.MIN;
+  private Instant readUntil = Instant.EPOCH;
   private Optional<Instant> nextExpiry = Optional.empty();
 
   /** The newest heartbeat in the view, from which {@code nextOffset} was taken. */
   private @Nullable RoutedBeat newest;
 
-  private Instant newestReadAt = Instant.MIN;
+  private Instant newestReadAt = Instant.EPOCH;
 
   /** The end that the view has to reach next. Its offset is above {@code nextOffset}. */
   private @Nullable End unreached;
@@ -148,7 +148,7 @@ final class ReadPosition {
       newestReadAt = now;
       nextOffset = last.offset() + 1;
     }
-    readUntil(last == null ? Instant.MIN : last.appendedAt());
+    readUntil(last == null ? Instant.EPOCH : last.appendedAt());
     advanceIfEndReached();
   }
 

@@ -2,12 +2,15 @@ package io.siterecovery.simulator.control;
 
 import io.siterecovery.failover.guard.OutageReleases;
 import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What one process runs for every deployment while the broker is down, assigned or not. */
 final class OutageProcess {
@@ -66,7 +69,11 @@ final class OutageProcess {
             around.client(process, tenant, World.EAST),
             around.client(process, tenant, World.WEST),
             unused,
-            process.clock());
+            process.clock(),
+            ServiceClient.Factory.NONE,
+            new InternalErrors(),
+            Optional.empty(),
+            new AtomicLong());
     OutageReleases releases =
         new OutageReleases(around.bugs().outagePorts(ports), process.turns(), random.generator());
     running.add(releases);

@@ -22,6 +22,14 @@ final class Producer implements EventWriter {
 
   private static final String TERM = "term";
 
+  static final class BrokerUnreachable extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    BrokerUnreachable() {
+      super("the broker is unreachable", null, false, false);
+    }
+  }
+
   private final Process process;
   private final long term;
   private final Broker broker;
@@ -84,7 +92,7 @@ final class Producer implements EventWriter {
     Promise<Long> promise = Promise.promise();
     EventQueue events = process.agenda();
     EventQueue.Entry deadline =
-        events.after(DEADLINE, () -> respond(() -> promise.tryFail("the broker is unreachable")));
+        events.after(DEADLINE, () -> respond(() -> promise.tryFail(new BrokerUnreachable())));
     promise.future().onComplete(_ -> deadline.cancel());
     events.after(
         random.around(EventQueue.MILLI),

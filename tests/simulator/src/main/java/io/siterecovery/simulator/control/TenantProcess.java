@@ -11,6 +11,7 @@ import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ReceivedEvent;
+import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.world.World;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +79,11 @@ final class TenantProcess {
             client(World.EAST),
             client(World.WEST),
             producer,
-            process.clock());
+            process.clock(),
+            ServiceClient.Factory.NONE,
+            new InternalErrors(),
+            Optional.empty(),
+            new AtomicLong());
     Decisions decisions = around.bugs().decisions(new Decisions.Core());
     this.work =
         new TenantWork(

@@ -33,7 +33,7 @@ final class StepHistory {
   static Optional<History> updated(
       @Nullable History before, List<Run> completed, Set<String> steps) {
     Map<Key, List<Long>> millis = new LinkedHashMap<>();
-    Instant until = before == null ? Instant.MIN : before.until();
+    Instant until = before == null ? Instant.EPOCH : before.until();
     if (before != null) {
       before
           .steps()
@@ -66,7 +66,7 @@ final class StepHistory {
                             all.size()))));
           }
         });
-    return until.equals(Instant.MIN) ? Optional.empty() : Optional.of(new History(until, kept));
+    return until.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(new History(until, kept));
   }
 
   static Instant finishedAt(Run run) {
