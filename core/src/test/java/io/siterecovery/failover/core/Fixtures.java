@@ -171,6 +171,24 @@ public final class Fixtures {
     return configured(s, s.suspended(), s.forceIoFailures(), options, false);
   }
 
+  public static DrbdResourceState resource(DrbdResourceState s, String name) {
+    return new DrbdResourceState(
+        s.node(),
+        name,
+        s.incarnation(),
+        s.sequence(),
+        s.observedAt(),
+        s.role(),
+        s.suspended(),
+        s.forceIoFailures(),
+        s.mayPromote(),
+        s.promotionScore(),
+        s.volumes(),
+        s.peers(),
+        s.options(),
+        s.quorumWithoutPeer());
+  }
+
   private static DrbdResourceState configured(
       DrbdResourceState s,
       List<String> suspended,

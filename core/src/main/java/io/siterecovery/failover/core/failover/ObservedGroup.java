@@ -64,6 +64,22 @@ public record ObservedGroup(
         List.of());
   }
 
+  public ObservedGroup with(Health otherHealth, StopObstacles otherStuck) {
+    return new ObservedGroup(
+        ownership,
+        failure,
+        otherHealth,
+        missingAtTarget,
+        sides,
+        replication,
+        syncing,
+        refused,
+        frozen,
+        remarks,
+        otherStuck,
+        obstacles);
+  }
+
   /**
    * @param reason what is wrong or unknown; empty if healthy
    * @param resync the remaining part of a running resync

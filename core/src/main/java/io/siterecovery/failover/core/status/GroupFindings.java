@@ -14,6 +14,7 @@ import io.siterecovery.model.Finding.Action;
 import io.siterecovery.model.Finding.Subject;
 import io.siterecovery.model.FindingBuilder;
 import io.siterecovery.model.ManualCommand;
+import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.UserText;
 import java.time.Duration;
@@ -50,7 +51,6 @@ public final class GroupFindings {
    * @param storageFails whether a fault of its storage keeps a VM from writing
    * @param terminatingPvcs a sentence about each PVC below DRBD that is being deleted
    * @param resumeCommands a sentence for each node on which a pause of writes has overrun
-   * @param excused the reasons of the warnings that routine work explains
    */
   public record Context(
       List<String> sites,
@@ -67,7 +67,6 @@ public final class GroupFindings {
       List<String> secondPrimaries,
       boolean storageFails,
       List<String> resumeCommands,
-      Set<String> excused,
       List<ReplacedDisk> replacedDisks,
       List<String> terminatingPvcs,
       Instant now) {}
@@ -83,20 +82,38 @@ public final class GroupFindings {
     this.conditions = group.status().conditions();
   }
 
+  /**
+   * @param unexcused the status without the problems that routine work explains, if there is any
+   */
   public static List<Finding> of(
-      ReportedGroup group, Context context, @Nullable List<Finding> stored) {
-    GroupFindings findings = new GroupFindings(group, context);
-    findings.evaluate();
-    // Routine work must not make a group look repaired, so it excuses only what is new in a sound
-    // one.
-    if (stored != null && FindingLists.blocker(stored).isEmpty()) {
-      findings.found.removeIf(
-          one ->
-              one.severity().equals(Finding.WARNING)
-                  && context.excused().contains(one.reason())
-                  && stored.stream().noneMatch(old -> old.key().equals(one.key())));
+      ReportedGroup group,
+      Optional<ProtectionGroupStatus> unexcused,
+      Context context,
+      @Nullable List<Finding> stored) {
+    List<Finding> found = new GroupFindings(group, context).evaluated();
+    if (unexcused.isPresent() && stored != null) {
+      ReportedGroup rest = new ReportedGroup(group.id(), unexcused.get(), group.rpoSeconds());
+      found = excusing(found, new GroupFindings(rest, context).evaluated(), stored);
     }
-    return FindingLists.ordered(findings.found, stored, context.now());
+    return FindingLists.ordered(found, stored, context.now());
+  }
+
+  /** Routine work excuses only new warnings, and must not make a group look repaired. */
+  private static List<Finding> excusing(
+      List<Finding> all, List<Finding> unexcused, List<Finding> stored) {
+    Predicate<Finding> isWarning = one -> one.severity().equals(Finding.WARNING);
+    Predicate<Finding> isNew = one -> stored.stream().noneMatch(old -> old.key().equals(one.key()));
+    boolean looksRepaired =
+        FindingLists.blocker(stored).isPresent() && FindingLists.blocker(unexcused).isEmpty();
+    return Stream.concat(
+            unexcused.stream().filter(isWarning),
+            all.stream().filter(one -> looksRepaired || !isWarning.and(isNew).test(one)))
+        .toList();
+  }
+
+  private List<Finding> evaluated() {
+    evaluate();
+    return found;
   }
 
   /** For an object that does not define a group. */

@@ -548,6 +548,7 @@ class DeploymentFindingsTest {
     List<Finding> found =
         GroupFindings.of(
             new ReportedGroup(id, status, null),
+            Optional.empty(),
             new GroupFindings.Context(
                 SITES,
                 unreachable,
@@ -563,7 +564,6 @@ class DeploymentFindingsTest {
                 List.of(),
                 true,
                 List.of(),
-                Set.of(),
                 replaced,
                 List.of(),
                 now),

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,24 @@ public final class ReplicationHealth {
       verdict = known;
     }
     return known;
+  }
+
+  /** The health of the volumes whose problems are not excused. */
+  public ReplicationHealth without(Predicate<Problem> excused) {
+    return new ReplicationHealth(
+        replication.filter(volume -> problem(volume).filter(excused).isEmpty()),
+        sites,
+        activeSite,
+        now);
+  }
+
+  private Optional<Problem> problem(GroupVolume volume) {
+    Optional<Problem.Disk> disk = volume.resource().map(Problem.Disk::new);
+    return switch (of(volume).state()) {
+      case HEALTHY -> Optional.empty();
+      case UNKNOWN -> disk.map(subject -> new Problem(Problem.Kind.UNREPORTED, subject));
+      case DEGRADED -> disk.map(subject -> new Problem(Problem.Kind.DEGRADED, subject));
+    };
   }
 
   private Health evaluate() {

@@ -3,12 +3,8 @@ package io.siterecovery.failover.core.group.model;
 import io.siterecovery.failover.core.replication.Freshness;
 import java.time.Duration;
 
-/**
- * Work that disturbs a VM or its replication for a while, and then ends without a user's help.
- *
- * @param subject the VM, or the node of an agent
- */
-public record RoutineTask(Kind kind, String subject) {
+/** Work that disturbs a VM or its replication for a while, and then ends without a user's help. */
+public record RoutineTask(Kind kind, Problem.Subject subject) {
 
   /** Each kind has a limit, after which its effects are faults. */
   public enum Kind {

@@ -39,11 +39,16 @@ public record RoutineWork(Map<RoutineTask, Instant> since, Map<String, Long> siz
             sites.stream()
                 .filter(Site::known)
                 .flatMap(site -> site.members().stream())
-                .flatMap(vm -> kinds(vm, snapshots).map(kind -> new RoutineTask(kind, vm.name()))),
+                .flatMap(
+                    vm ->
+                        kinds(vm, snapshots)
+                            .map(kind -> new RoutineTask(kind, new Problem.Vm(vm.name())))),
             replication.reports().stream()
                 .filter(report -> report.state().suspended().contains("user"))
-                .flatMap(
-                    report -> on(report.state().resource(), Kind.STORAGE_SNAPSHOT, replication)))
+                .map(report -> report.state().resource())
+                .filter(resource -> !replication.vmsOf(resource).isEmpty())
+                .map(
+                    resource -> new RoutineTask(Kind.STORAGE_SNAPSHOT, new Problem.Disk(resource))))
         .forEach(task -> tasks.put(task, since.getOrDefault(task, now)));
 
     // Nothing shows the end of a resize, because the nodes report its steps in any order.
@@ -57,7 +62,7 @@ public record RoutineWork(Map<RoutineTask, Instant> since, Map<String, Long> siz
     current.forEach(
         (resource, size) -> {
           if (size > sizes.getOrDefault(resource, size)) {
-            on(resource, Kind.RESIZE, replication).forEach(task -> tasks.put(task, now));
+            tasks.put(new RoutineTask(Kind.RESIZE, new Problem.Disk(resource)), now);
           }
         });
     return new RoutineWork(tasks, current);
@@ -100,10 +105,6 @@ public record RoutineWork(Map<RoutineTask, Instant> since, Map<String, Long> siz
 
   private static Optional<String> lock(Member vm) {
     return vm.vm().map(VirtualMachineFact::lockedBy);
-  }
-
-  private static Stream<RoutineTask> on(String resource, Kind kind, Replication replication) {
-    return replication.vmsOf(resource).stream().map(vm -> new RoutineTask(kind, vm));
   }
 
   private static Map<String, Long> sizesIn(Replication replication) {

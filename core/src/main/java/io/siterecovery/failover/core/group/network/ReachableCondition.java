@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Problem;
 import io.siterecovery.failover.core.network.AddedAnnotations;
 import io.siterecovery.failover.core.network.Listing;
 import io.siterecovery.failover.core.network.LoadBalancer;
@@ -29,6 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,6 +45,7 @@ public final class ReachableCondition {
   private static final int MAX_PROBLEMS = 16;
 
   private final GroupObservation observed;
+  private final Predicate<Problem> excused;
   private final NetworkFeatures features;
   private final ClusterId site;
   private final SiteObjects objects;
@@ -50,8 +53,12 @@ public final class ReachableCondition {
   private final List<Reachability> results = new ArrayList<>();
 
   private ReachableCondition(
-      GroupObservation observed, NetworkFeatures features, GroupObservation.Site active) {
+      GroupObservation observed,
+      NetworkFeatures features,
+      GroupObservation.Site active,
+      Predicate<Problem> excused) {
     this.observed = observed;
+    this.excused = excused;
     this.features = features;
     this.site = active.cluster();
     this.objects = observed.network().at(site);
@@ -74,6 +81,10 @@ public final class ReachableCondition {
 
   /** Empty if the group has asked for nothing that could be checked. */
   public static Optional<Reachability> of(GroupObservation observed) {
+    return of(observed, _ -> false);
+  }
+
+  private static Optional<Reachability> of(GroupObservation observed, Predicate<Problem> excused) {
     NetworkFeatures features = NetworkFeatures.of(observed);
     if (!features.isChecked()) {
       return Optional.empty();
@@ -86,7 +97,7 @@ public final class ReachableCondition {
       return checking("the group has no active site; see the Owned condition");
     }
     return active.get().known()
-        ? Optional.of(new ReachableCondition(observed, features, active.get()).check())
+        ? Optional.of(new ReachableCondition(observed, features, active.get(), excused).check())
         : checking("the API server of %s is unreachable".formatted(active.get().cluster()));
   }
 
@@ -94,8 +105,9 @@ public final class ReachableCondition {
     return Optional.of(new Reachability(Reason.CHECKING, why));
   }
 
-  public static Optional<Condition> condition(GroupObservation observed) {
-    return of(observed)
+  public static Optional<Condition> condition(
+      GroupObservation observed, Predicate<Problem> excused) {
+    return of(observed, excused)
         .map(
             result ->
                 GroupConditions.condition(
@@ -192,7 +204,7 @@ public final class ReachableCondition {
     for (JsonNode service : services) {
       String name = ObjectSummary.name(service);
       LoadBalancer balancer = new LoadBalancer(service);
-      if (!served.contains(name)) {
+      if (!served.contains(name) && !isExcused(service)) {
         add(Reason.NO_ENDPOINTS, "Service %s has no ready endpoint".formatted(name));
       } else if (balancer.exists() && !balancer.isAssigned()) {
         add(
@@ -212,6 +224,14 @@ public final class ReachableCondition {
         && !observed.network().at(observed.otherThan(site)).of(ResourceKind.SERVICE).isKnown()) {
       add(Reason.NO_ENDPOINTS, "no Service selects the group's VMs");
     }
+  }
+
+  /** Any one of the VMs behind a Service would do as its endpoint, so each needs an excuse. */
+  private boolean isExcused(JsonNode service) {
+    return running.stream()
+        .filter(
+            vm -> PodSelection.ofVms(objects, Stream.of(vm)).applies(ResourceKind.SERVICE, service))
+        .allMatch(vm -> excused.test(new Problem(Problem.Kind.NO_ENDPOINT, new Problem.Vm(vm))));
   }
 
   private void checkRoutes(ResourceKind kind) {

@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
+import io.siterecovery.failover.core.group.model.Problem;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.LostHosts;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,6 +31,11 @@ public final class StuckVms {
   private static final Duration DETACHES = Duration.ofSeconds(30);
 
   public static StopObstacles of(GroupObservation observed, ClusterId target) {
+    return of(observed, target, _ -> false);
+  }
+
+  public static StopObstacles of(
+      GroupObservation observed, ClusterId target, Predicate<Problem> excused) {
     Map<String, Set<String>> hosts = new TreeMap<>();
     List<String> attachments =
         observed.sites().stream()
@@ -39,6 +46,8 @@ public final class StuckVms {
         observed.sites().stream()
             .filter(site -> !site.cluster().equals(target) && site.known())
             .flatMap(site -> site.members().stream())
+            .filter(
+                vm -> !excused.test(new Problem(Problem.Kind.LOCKED, new Problem.Vm(vm.name()))))
             .flatMap(
                 member ->
                     member.vm().map(VirtualMachineFact::lockedBy).stream()

@@ -365,8 +365,21 @@ public final class GroupReport {
     return status.withFindings(
         GroupFindings.of(
             new ReportedGroup(observed.group(), status, copy.spec().rpoSeconds()),
+            unexcused(status),
             context(members),
             before.findings()));
+  }
+
+  private Optional<ProtectionGroupStatus> unexcused(ProtectionGroupStatus status) {
+    return routine.excusesAny()
+        ? Optional.of(
+            new UnexcusedStatus(
+                    observed,
+                    routine::excuses,
+                    readinessConditions(),
+                    to -> preflightInput(Optional.of(to), false))
+                .of(status, replication))
+        : Optional.empty();
   }
 
   /**
@@ -414,8 +427,7 @@ public final class GroupReport {
             .filter(
                 site -> site.members().stream().anyMatch(vm -> availability.isBlocked(site, vm)))
             .isPresent(),
-        OverrunPauses.commands(observed, vm -> !availability.mayBeSuspended(vm)),
-        routine.excusedReasons(),
+        OverrunPauses.commands(observed, disk -> !availability.mayBeSuspended(disk)),
         observed.replacedDisks(),
         new TerminatingReplicas(observed).all(),
         observed.now());
@@ -452,13 +464,13 @@ public final class GroupReport {
       new MigratedVms(observed).condition().ifPresent(known::add);
       known.add(readinessConditions().synced());
       known.add(readinessConditions().ready(to -> preflightInput(Optional.of(to), false)));
-      known.addAll(siteLoss.conditions());
+      known.addAll(siteLoss.conditions(_ -> false));
       known.add(replicated());
       ReplicaRebuild.condition(observed).ifPresent(known::add);
       known.add(new EmergencyAftermath(observed, health(), diverged).reprotecting());
       tests.condition().ifPresent(known::add);
       snapshots.condition().ifPresent(known::add);
-      ReachableCondition.condition(observed).ifPresent(known::add);
+      ReachableCondition.condition(observed, _ -> false).ifPresent(known::add);
       shared = known;
     }
     return known;
@@ -497,7 +509,7 @@ public final class GroupReport {
         : Optional.of(observed.now().plus(SIGNS_OF_LIFE_INTERVAL));
   }
 
-  private static String healthValue(Health health) {
+  static String healthValue(Health health) {
     return switch (health.state()) {
       case HEALTHY -> "Healthy";
       case DEGRADED -> "Degraded";

@@ -23,17 +23,15 @@ final class OverrunPauses {
   /**
    * One line for each node, beginning with those on which a guest waits.
    *
-   * @param hasOverrun whether a pause of this VM's disks has passed its limit
+   * @param hasOverrun whether a pause of this DRBD resource has passed its limit
    */
   static List<String> commands(GroupObservation observed, Predicate<String> hasOverrun) {
     return observed.replication().reports().stream()
         // resume-io would also release the writes that DRBD holds for lack of data, or for fencing.
         .filter(report -> report.state().suspended().equals(List.of("user")))
         .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
-        .filter(
-            report ->
-                observed.replication().vmsOf(report.state().resource()).stream()
-                    .anyMatch(hasOverrun))
+        .filter(report -> !observed.replication().vmsOf(report.state().resource()).isEmpty())
+        .filter(report -> hasOverrun.test(report.state().resource()))
         .sorted(Comparator.comparing(report -> !report.isInUse()))
         .collect(Collectors.groupingBy(NodeReport::node, LinkedHashMap::new, Collectors.toList()))
         .values()

@@ -4,6 +4,7 @@ import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Problem;
 import io.siterecovery.failover.core.group.model.RoutineTask;
 import io.siterecovery.failover.core.group.model.RoutineTask.Kind;
 import io.siterecovery.failover.core.group.model.RoutineWork;
@@ -14,38 +15,38 @@ import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Decides which findings routine work explains.
+ * Decides which problems routine work explains.
  *
  * <p>A snapshot freezes a guest, and an upgrade restarts an agent. Each looks like a fault, and a
  * status that turns red every night teaches users to ignore it. So a task that is within its limit
- * excuses the findings that its kind causes, and no others. The conditions stay as they are,
- * because a failover does have to wait for the task.
+ * excuses the problems that its kind causes to its own subject, and no others. The conditions stay
+ * as they are, because a failover does have to wait for the task.
  */
 final class RoutineAllowance {
-
-  private static final Set<String> OF_REPLICATION =
-      Set.of("ReplicationNotHealthy", "NoSecondReplica", "NotReported");
 
   private final GroupObservation observed;
 
   /** The end of the limit of each task that has not reached it. */
   private final Map<RoutineTask, Instant> ends = new HashMap<>();
 
-  private final boolean isAnyAgentLost;
+  /** False while there is no task, or a fault that no routine work causes. */
+  private final boolean excusesAny;
 
   RoutineAllowance(GroupObservation observed) {
     this.observed = observed;
     observed.routine().since().forEach(this::allow);
     List<Replication.Host> silent = silentHosts();
     silent.forEach(host -> restartOf(host).ifPresent(at -> allow(restart(host), at)));
-    isAnyAgentLost = !silent.stream().map(RoutineAllowance::restart).allMatch(ends::containsKey);
+    excusesAny =
+        !ends.isEmpty()
+            && silent.stream().map(RoutineAllowance::restart).allMatch(ends::containsKey)
+            && !hasBrokenReplica();
   }
 
   private void allow(RoutineTask task, Instant start) {
@@ -55,13 +56,13 @@ final class RoutineAllowance {
     }
   }
 
-  boolean allows(Kind kind, String vm) {
-    return ends.containsKey(new RoutineTask(kind, vm));
+  boolean allows(Kind kind, Problem.Subject subject) {
+    return ends.containsKey(new RoutineTask(kind, subject));
   }
 
   boolean allowsPause(Member vm) {
     return RoutineWork.pause(vm, observed.snapshots())
-        .filter(kind -> allows(kind, vm.name()))
+        .filter(kind -> allows(kind, new Problem.Vm(vm.name())))
         .isPresent();
   }
 
@@ -70,30 +71,51 @@ final class RoutineAllowance {
     return ends.values().stream().min(Comparator.naturalOrder());
   }
 
-  /** The reasons of the warnings that are expected now. */
-  Set<String> excusedReasons() {
-    Set<String> reasons = new HashSet<>();
-    if (!ends.isEmpty() && !isAnyAgentLost && !hasBrokenReplica()) {
-      ends.keySet().forEach(task -> reasons.addAll(causedBy(task.kind())));
-    }
-    return reasons;
+  boolean excusesAny() {
+    return excusesAny;
   }
 
-  private static Set<String> causedBy(Kind kind) {
-    return switch (kind) {
+  boolean excuses(Problem problem) {
+    return excusesAny
+        && affecting(problem.subject())
+            .anyMatch(
+                subject ->
+                    causesOf(problem.kind()).stream().anyMatch(kind -> allows(kind, subject)));
+  }
+
+  private static List<Kind> causesOf(Problem.Kind problem) {
+    return switch (problem) {
       // A guest that does no work fails its readiness probe.
-      case SCHEDULED_FREEZE, FREEZE, MIGRATION_PAUSE -> Set.of("NotReachable");
-      case VM_SNAPSHOT, VOLUME_MIGRATION -> Set.of("SnapshotRunning");
-      case STORAGE_SNAPSHOT, LIVE_MIGRATION -> OF_REPLICATION;
-      case RESIZE -> and("Reprotecting", "NotRecoverable");
-      case AGENT_RESTART -> and("StateUnknown");
+      case NO_ENDPOINT -> List.of(Kind.SCHEDULED_FREEZE, Kind.FREEZE, Kind.MIGRATION_PAUSE);
+      case LOCKED -> List.of(Kind.VM_SNAPSHOT, Kind.VOLUME_MIGRATION);
+      case UNCONFIRMED -> List.of(Kind.AGENT_RESTART);
+      case UNREPORTED ->
+          List.of(Kind.AGENT_RESTART, Kind.STORAGE_SNAPSHOT, Kind.LIVE_MIGRATION, Kind.RESIZE);
+      case DEGRADED -> List.of(Kind.STORAGE_SNAPSHOT, Kind.LIVE_MIGRATION, Kind.RESIZE);
     };
   }
 
-  private static Set<String> and(String... more) {
-    Set<String> all = new HashSet<>(OF_REPLICATION);
-    all.addAll(List.of(more));
-    return all;
+  /** The subject itself, the VMs that use it, and the nodes that report it. */
+  private Stream<Problem.Subject> affecting(Problem.Subject subject) {
+    Replication replication = observed.replication();
+    Stream<Problem.Subject> others =
+        switch (subject) {
+          case Problem.Disk(String resource) ->
+              Stream.concat(
+                  replication.vmsOf(resource).stream().map(Problem.Vm::new), nodesOf(resource));
+          case Problem.Vm(String vm) ->
+              replication.volumes().stream()
+                  .filter(volume -> volume.vm().equals(vm))
+                  .flatMap(volume -> volume.resource().stream())
+                  .flatMap(this::nodesOf);
+          case Problem.Node _ -> Stream.empty();
+        };
+    return Stream.concat(Stream.of(subject), others);
+  }
+
+  private Stream<Problem.Subject> nodesOf(String resource) {
+    return observed.replication().reportsOf(resource).stream()
+        .map(report -> new Problem.Node(report.node()));
   }
 
   private List<Replication.Host> silentHosts() {
@@ -122,7 +144,7 @@ final class RoutineAllowance {
   }
 
   private static RoutineTask restart(Replication.Host host) {
-    return new RoutineTask(Kind.AGENT_RESTART, host.node());
+    return new RoutineTask(Kind.AGENT_RESTART, new Problem.Node(host.node()));
   }
 
   /** No routine work costs a replica its disk, its quorum or its link to another replica. */

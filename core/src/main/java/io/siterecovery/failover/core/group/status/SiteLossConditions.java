@@ -5,6 +5,7 @@ import static io.siterecovery.failover.core.group.model.GroupConditions.conditio
 import io.siterecovery.failover.core.forecast.ResourceOutlook;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Problem;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +31,12 @@ public final class SiteLossConditions {
   }
 
   /** {@code ReadyForEmergency} and {@code ToleratesStandbyLoss}. */
-  List<Condition> conditions() {
+  List<Condition> conditions(Predicate<Problem> excused) {
     if (observed.ownership().flatMap(o -> o.ownership().lock()).isPresent()) {
       return unknown("InOperation", "A failover of the group is in progress");
     }
     return outlook()
-        .map(known -> List.of(known.ready(), known.tolerates()))
+        .map(known -> List.of(known.ready(excused), known.tolerates()))
         .orElseGet(() -> unknown("NoHolder", "The group has no active site"));
   }
 

@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.forecast.ResourceOutlook;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Problem;
 import io.siterecovery.failover.core.layout.Fix;
 import io.siterecovery.failover.core.loss.DiskTimes;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,13 +106,17 @@ public final class SiteLossOutlook {
   }
 
   public Condition ready() {
+    return ready(_ -> false);
+  }
+
+  Condition ready(Predicate<Problem> excused) {
     if (!standby.known()) {
       String message =
           "The standby site %s is unreachable, so no failover can start"
               .formatted(standby.cluster());
       return condition(READY, "Unknown", "StandbyUnreachable", message);
     }
-    VmForecasts<Emergency> vms = emergency();
+    VmForecasts<Emergency> vms = emergency(excused);
     String summary = vms.summary(SiteLossOutlook::predicate);
     DataAtRisk risk = dataAtRisk(null);
     // With its date, because a message must not change at midnight.
@@ -164,7 +170,7 @@ public final class SiteLossOutlook {
   /** For each VM that would need more than an emergency request: a clause that says what. */
   Map<String, String> caveats() {
     Map<String, String> caveats = new HashMap<>();
-    emergency()
+    emergency(_ -> false)
         .byVm()
         .forEach(
             (vm, forecast) -> {
@@ -182,7 +188,7 @@ public final class SiteLossOutlook {
     return outcome == Emergency.CONFIRMATION_NEEDED ? "needs confirmation" : predicate(outcome);
   }
 
-  private VmForecasts<Emergency> emergency() {
+  private VmForecasts<Emergency> emergency(Predicate<Problem> excused) {
     VmForecasts<Emergency> vms = new VmForecasts<>();
     // A VM without disks is recovered with the others, but provides no quorum evidence itself.
     vms.add(
@@ -190,7 +196,9 @@ public final class SiteLossOutlook {
         replication.volumes().isEmpty()
             ? Forecast.of(Emergency.CONFIRMATION_NEEDED, "no disks, so no quorum")
             : Forecast.of(Emergency.UNATTENDED, ""));
-    resources.forEach(one -> vms.add(one.vms(), forStorageOf(one, one.emergency())));
+    resources.stream()
+        .filter(one -> problem(one).filter(excused).isEmpty())
+        .forEach(one -> vms.add(one.vms(), forStorageOf(one, one.emergency())));
     for (GroupVolume disk : replication.omitted()) {
       vms.add(Set.of(disk.vm()), Forecast.of(Emergency.DATA_AT_RISK, why(disk)));
     }
@@ -226,6 +234,15 @@ public final class SiteLossOutlook {
       }
     }
     return vms;
+  }
+
+  private static Optional<Problem> problem(ResourceOutlook resource) {
+    Problem.Disk disk = new Problem.Disk(resource.resource());
+    return switch (resource.emergency().outcome()) {
+      case UNKNOWN -> Optional.of(new Problem(Problem.Kind.UNREPORTED, disk));
+      case DATA_AT_RISK, NOT_RECOVERABLE -> Optional.of(new Problem(Problem.Kind.DEGRADED, disk));
+      case UNATTENDED, CONFIRMATION_NEEDED -> Optional.empty();
+    };
   }
 
   private static String predicate(Emergency outcome) {

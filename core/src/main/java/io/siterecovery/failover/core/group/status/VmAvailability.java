@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Problem;
 import io.siterecovery.failover.core.group.model.RoutineTask;
 import io.siterecovery.failover.core.group.model.RoutineWork;
 import io.siterecovery.failover.core.group.power.IdleVms;
@@ -89,14 +90,15 @@ final class VmAvailability {
   private boolean hasOverrun(Site site, Member member) {
     boolean isNew = !couldNotWrite.contains(member.name());
     return (pause(member).isPresent() && !(isNew && routine.allowsPause(member)))
-        || (inUse(site.cluster(), member.name())
-                .anyMatch(report -> isSuspendedByUser(report.state()))
-            && !mayBeSuspended(member.name()));
+        || inUse(site.cluster(), member.name())
+            .map(NodeReport::state)
+            .anyMatch(state -> isSuspendedByUser(state) && !mayBeSuspended(state.resource()));
   }
 
-  /** Whether a snapshot is still within the time for which it may pause the VM's writes. */
-  boolean mayBeSuspended(String vm) {
-    return !couldNotWrite.contains(vm) && routine.allows(RoutineTask.Kind.STORAGE_SNAPSHOT, vm);
+  /** Whether a snapshot is still within the time for which it may pause the writes to a disk. */
+  boolean mayBeSuspended(String resource) {
+    return observed.replication().vmsOf(resource).stream().noneMatch(couldNotWrite::contains)
+        && routine.allows(RoutineTask.Kind.STORAGE_SNAPSHOT, new Problem.Disk(resource));
   }
 
   /** Why a VM that KubeVirt shows at a site does not do its work there. */
