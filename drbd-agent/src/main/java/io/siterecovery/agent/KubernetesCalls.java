@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
 import io.siterecovery.common.Pem;
+import io.siterecovery.common.RetryAfter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -169,6 +170,8 @@ final class KubernetesCalls {
       HttpResponse<InputStream> response =
           client.sendAsync(request.build(), InputStream.class).get();
       try (InputStream in = response.body()) {
+        // Returning late keeps every caller from retrying before the server allows it.
+        RetryAfter.elapsed(RetryAfter.of(response.code(), response.header("Retry-After"))).get();
         return new Response(response.code(), json(in.readNBytes(MAX_BYTES)));
       }
     } catch (ExecutionException e) {

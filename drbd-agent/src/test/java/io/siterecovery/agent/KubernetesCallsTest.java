@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -68,6 +69,14 @@ class KubernetesCallsTest {
     assertThat(received).containsExactly("GET null Bearer first ", "GET null Bearer second ");
   }
 
+  @Test
+  void the_caller_of_a_throttled_call_cannot_retry_early() throws Exception {
+    long start = System.nanoTime();
+    assertThat(calls.get("/429").status()).isEqualTo(429);
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(2));
+  }
+
   /** The path is the status to answer with; 0 closes the connection. */
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
@@ -81,6 +90,7 @@ class KubernetesCallsTest {
       int status = Integer.parseInt(exchange.getRequestURI().getPath().substring(1));
       if (status > 0) {
         exchange.getResponseHeaders().add("Location", "/200");
+        exchange.getResponseHeaders().add("Retry-After", "2");
         exchange.sendResponseHeaders(status, 0);
         exchange.getResponseBody().write("{\"message\":\"text\"}".getBytes(StandardCharsets.UTF_8));
       }

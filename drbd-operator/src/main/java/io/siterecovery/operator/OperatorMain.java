@@ -5,7 +5,11 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
+import io.siterecovery.common.RetryAfter;
 import io.siterecovery.operator.core.ClusterPolicy;
 import io.siterecovery.operator.core.HolderSettings;
 import io.siterecovery.operator.core.MetadataSettings;
@@ -18,6 +22,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -209,8 +214,20 @@ public final class OperatorMain {
     config.setWebsocketPingInterval(pingInterval.toMillis());
     return new KubernetesClientBuilder()
         .withHttpClientFactory(new OkHttpClientFactory())
+        .withHttpClientBuilderConsumer(
+            http -> http.addOrReplaceInterceptor("retry-after", new Pause()))
         .withConfig(config)
         .build();
+  }
+
+  /** fabric8 7.9 reads Retry-After, but then retries after its own backoff. */
+  private static final class Pause implements Interceptor {
+    @Override
+    public CompletableFuture<Boolean> afterFailure(
+        BasicBuilder builder, HttpResponse<?> response, RequestTags tags) {
+      return RetryAfter.elapsed(RetryAfter.of(response.code(), response.header("Retry-After")))
+          .thenApply(_ -> false);
+    }
   }
 
   /** The process needs no orderly stop: it continues from any point when it starts again. */

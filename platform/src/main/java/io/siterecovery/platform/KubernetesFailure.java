@@ -1,6 +1,7 @@
 package io.siterecovery.platform;
 
 import io.siterecovery.model.UserText;
+import java.time.Duration;
 
 /**
  * A failed call to a cluster's API. After {@link Reason#UNREACHABLE} it is unknown whether a write
@@ -30,6 +31,7 @@ public final class KubernetesFailure extends RuntimeException {
 
   private final Reason reason;
   private final int code;
+  private final Duration retryAfter;
 
   /**
    * Describes a failed call.
@@ -37,10 +39,15 @@ public final class KubernetesFailure extends RuntimeException {
    * @param code the HTTP status; 0 if there was no response
    */
   public KubernetesFailure(Reason reason, int code, String message) {
+    this(reason, code, message, Duration.ZERO);
+  }
+
+  public KubernetesFailure(Reason reason, int code, String message, Duration retryAfter) {
     // API servers and webhooks quote the values that they reject.
     super(UserText.line(String.valueOf(message)));
     this.reason = reason;
     this.code = code;
+    this.retryAfter = retryAfter;
   }
 
   public Reason reason() {
@@ -49,6 +56,11 @@ public final class KubernetesFailure extends RuntimeException {
 
   public int code() {
     return code;
+  }
+
+  /** How long the server has asked not to be called again. Calls fail only after that time. */
+  public Duration retryAfter() {
+    return retryAfter;
   }
 
   public String message() {

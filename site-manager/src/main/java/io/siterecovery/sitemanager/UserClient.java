@@ -2,6 +2,7 @@ package io.siterecovery.sitemanager;
 
 import static io.vertx.core.Future.await;
 
+import io.siterecovery.common.RetryAfter;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.Kubeconfig;
 import io.vertx.core.Future;
@@ -20,9 +21,11 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,9 @@ final class UserClient {
 
   /** Streams keep their connections, so they must not use up those for other calls. */
   private static final int MAX_API_CONNECTIONS = 512;
+
+  /** For a call that the server refuses as too many. */
+  private static final int MAX_ATTEMPTS = 3;
 
   private static final int HTTPS = 443;
   private static final int HTTP = 80;
@@ -75,11 +81,13 @@ final class UserClient {
 
   private record Server(URI address, String name, HttpClient client, String caSetting) {}
 
+  private final Vertx vertx;
   private final Server api;
   private final Server quorum;
   private final Map<String, Server> sites = new HashMap<>();
 
   UserClient(Vertx vertx, SiteManagerSettings settings) {
+    this.vertx = vertx;
     HttpClientOptions toApi = options();
     if (settings.apiAuthority() != null) {
       toApi.setTrustOptions(new PemTrustOptions().addCertPath(settings.apiAuthority().toString()));
@@ -188,10 +196,8 @@ final class UserClient {
         method.equals(HttpMethod.PATCH) && !server.equals(api)
             ? "application/merge-patch+json"
             : "application/json";
-    return server
-        .client()
-        .request(request(server, token, method, path).setTimeout(timeoutMs))
-        .compose(request -> send(request, type, body))
+    RequestOptions options = request(server, token, method, path).setTimeout(timeoutMs);
+    return attempt(() -> server.client().request(options), type, body, MAX_ATTEMPTS)
         .otherwise(
             e ->
                 new Response(
@@ -202,15 +208,33 @@ final class UserClient {
                             CallFailures.describe(server.name(), e, server.caSetting()))));
   }
 
-  /** Must run on the request's context, or the body can arrive before it has a reader. */
-  private static Future<Response> send(
+  /**
+   * Honors Retry-After on HTTP 429, which says that the server has not processed the request. The
+   * body is read on the request's context, or it could arrive before it has a reader.
+   */
+  private Future<Response> attempt(
+      Supplier<Future<HttpClientRequest>> open, String type, @Nullable JsonObject body, int left) {
+    return open.get()
+        .compose(
+            request ->
+                send(request, type, body)
+                    .compose(
+                        head -> {
+                          int status = head.statusCode();
+                          Duration pause = RetryAfter.of(status, head.getHeader("Retry-After"));
+                          return status == RetryAfter.TOO_MANY_REQUESTS && left > 1
+                              ? vertx
+                                  .timer(Math.max(1, pause.toMillis()))
+                                  .compose(_ -> attempt(open, type, body, left - 1))
+                              : head.body().map(text -> new Response(status, json(text)));
+                        }));
+  }
+
+  private static Future<HttpClientResponse> send(
       HttpClientRequest request, String type, @Nullable JsonObject body) {
-    Future<HttpClientResponse> sent =
-        body == null
-            ? request.send()
-            : request.putHeader("Content-Type", type).send(body.toBuffer());
-    return sent.compose(
-        head -> head.body().map(text -> new Response(head.statusCode(), json(text))));
+    return body == null
+        ? request.send()
+        : request.putHeader("Content-Type", type).send(body.toBuffer());
   }
 
   private static RequestOptions request(

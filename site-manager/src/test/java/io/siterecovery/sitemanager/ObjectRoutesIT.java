@@ -16,11 +16,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +52,9 @@ class ObjectRoutesIT {
 
   /** The bodies of further paths. An empty one is forbidden. */
   private final Map<String, String> bodies = new ConcurrentHashMap<>();
+
+  /** How many more requests for groups are refused as too many. */
+  private final AtomicInteger throttled = new AtomicInteger();
 
   private String url = "";
 
@@ -98,6 +103,8 @@ class ObjectRoutesIT {
                       path.split("/", -1)[1], request.method().name(), token, body.toString()));
               if (token.equals("expired")) {
                 request.response().setStatusCode(401).end("{}");
+              } else if (path.endsWith("/protectiongroups") && throttled.getAndDecrement() > 0) {
+                request.response().setStatusCode(429).putHeader("Retry-After", "1").end();
               } else if (bodies.containsKey(path)) {
                 String known = bodies.getOrDefault(path, "");
                 request.response().setStatusCode(known.isEmpty() ? 403 : 200).end(known);
@@ -124,6 +131,20 @@ class ObjectRoutesIT {
             call ->
                 assertThat(call.server().equals("east"))
                     .isEqualTo(call.token().equals("ada-east")));
+  }
+
+  @Test
+  void a_throttled_call_is_sent_again_when_the_server_asks_but_not_for_ever() throws Exception {
+    String ada = logIn("ada-quorum");
+    throttled.set(1);
+    long start = System.nanoTime();
+    assertThat(send("POST", GROUPS, "{}", ada).statusCode()).isEqualTo(201);
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+
+    throttled.set(10);
+    assertThat(send("POST", GROUPS, "{}", ada).statusCode()).isGreaterThanOrEqualTo(400);
+    assertThat(throttled).hasValue(7);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.siterecovery.platform.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.siterecovery.common.RetryAfter;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.Selector;
@@ -113,7 +114,27 @@ final class ApiCalls {
   }
 
   private <T> CompletableFuture<T> submit(Urgency urgency, Supplier<T> call) {
-    return limiter.submit(urgency, () -> start(call)).thenApply(Supplier::get);
+    return limiter
+        .submit(urgency, () -> start(call))
+        .thenApply(Supplier::get)
+        .exceptionallyCompose(ApiCalls::afterPause);
+  }
+
+  /**
+   * Honors Retry-After by failing the call late, so that no caller can retry early. Sending it
+   * again would apply an old decision. The wait takes no permit, because tenants share those.
+   */
+  private static <T> CompletableFuture<T> afterPause(Throwable thrown) {
+    KubernetesFailure failure = ApiResponses.ofThrown(thrown);
+    if (failure.retryAfter().isZero()) {
+      return CompletableFuture.failedFuture(thrown);
+    }
+    return RetryAfter.elapsed(failure.retryAfter())
+        .thenApplyAsync(
+            _ -> {
+              throw new KubernetesFailure(failure.reason(), failure.code(), failure.message());
+            },
+            ApiConnection.EXECUTOR);
   }
 
   /**

@@ -232,6 +232,8 @@ final class Reflector implements Watch {
       reported = failure.reason();
       deliver(List.of(() -> handler.lost(failure)));
     }
+    // Unlike a call, a watch fails before the pause: its handler must know that its data is stale.
+    pause(failure.retryAfter());
     // This comes before the choice of the prober, which may get its answer at once.
     woken.drainPermits();
     if (failure.reason() != Reason.UNREACHABLE) {
@@ -250,6 +252,11 @@ final class Reflector implements Watch {
     Duration doubled = retryDelay.multipliedBy(2);
     Duration next = doubled.compareTo(max) > 0 ? max : doubled;
     retryDelay = isWokenWithin(retryDelay) ? MIN_RETRY_DELAY : next;
+  }
+
+  /** Nothing but closing the watch ends it early. */
+  private static void pause(Duration time) throws InterruptedException {
+    var _ = new Semaphore(0).tryAcquire(time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private boolean isWokenWithin(Duration time) throws InterruptedException {

@@ -78,7 +78,7 @@ final class WatchStream implements AutoCloseable {
     AsyncBody opened = response.body();
     body = opened;
     if (!response.isSuccessful()) {
-      throw ApiResponses.failure(response.code(), "");
+      throw ApiResponses.failure(response, "");
     }
     var _ = opened.done().whenComplete((_, failure) -> end(failure));
     var _ =

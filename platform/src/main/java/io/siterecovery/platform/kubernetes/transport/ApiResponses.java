@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.siterecovery.common.RetryAfter;
 import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
@@ -15,6 +17,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -56,8 +62,9 @@ public final class ApiResponses {
     throw new KubernetesFailure(Reason.OTHER, 0, "the response is not a Kubernetes object");
   }
 
-  static void requireSuccess(RawResponse response) {
-    if (response.code() / 100 != 2) {
+  /** A server that sheds load is up, and is probed again no sooner than any other. */
+  static void requireAlive(RawResponse response) {
+    if (response.code() / 100 != 2 && response.code() != RetryAfter.TOO_MANY_REQUESTS) {
       throw failure(response.code(), response.body());
     }
   }
@@ -80,6 +87,16 @@ public final class ApiResponses {
       throw failure(response.code(), response.body());
     }
     return new ServiceAnswer(response.code(), body);
+  }
+
+  public static KubernetesFailure failure(HttpResponse<?> response, String body) {
+    KubernetesFailure failure = failure(response.code(), body);
+    // fabric8 compares the names of headers by case, and HTTP/2 has them in lower case.
+    Map<String, List<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    headers.putAll(response.headers());
+    String seconds = String.join(",", headers.getOrDefault("Retry-After", List.of()));
+    Duration pause = RetryAfter.of(response.code(), seconds);
+    return new KubernetesFailure(failure.reason(), failure.code(), failure.message(), pause);
   }
 
   public static KubernetesFailure failure(int code, String body) {

@@ -31,7 +31,7 @@ record BoundedHttpClient(HttpClient transport, Runnable succeeded) implements Ht
   public <V> CompletableFuture<HttpResponse<V>> sendAsync(HttpRequest request, Class<V> type) {
     HttpResponse<V> response = inTime(request, transport.sendAsync(request, type)).join();
     if (!response.isSuccessful()) {
-      throw ApiResponses.failure(response.code(), text(response));
+      throw ApiResponses.failure(response, text(response));
     }
     succeeded.run();
     return CompletableFuture.completedFuture(response);

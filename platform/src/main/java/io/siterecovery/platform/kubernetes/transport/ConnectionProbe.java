@@ -36,7 +36,7 @@ record ConnectionProbe(
                     ? CompletableFuture.failedFuture(thrown)
                     : check(within, onNewConnection(replaced), () -> true))
         .thenAcceptAsync(
-            response -> response.ifPresent(ApiResponses::requireSuccess), ApiConnection.EXECUTOR);
+            response -> response.ifPresent(ApiResponses::requireAlive), ApiConnection.EXECUTOR);
   }
 
   /** The probe's response; empty if the responses to calls stand in for it. */
