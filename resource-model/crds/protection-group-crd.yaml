@@ -1109,4 +1109,8 @@ spec:
                 description: Time of the newest successful scheduled snapshot of any VM in the group.
                 type: string
                 format: date-time
+              specRevision:
+                description: "On the copy of a group that is defined on the quorum cluster: the number and digest of the last spec that it got from there."
+                type: string
+                maxLength: 128
     storage: true

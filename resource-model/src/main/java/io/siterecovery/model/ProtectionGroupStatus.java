@@ -77,7 +77,12 @@ public record ProtectionGroupStatus(
             maxItems = Finding.MAX_FINDINGS)
         @Nullable List<Finding> findings,
     @Schema("Time of the newest successful scheduled snapshot of any VM in the group.")
-        @Nullable Instant lastSnapshot) {
+        @Nullable Instant lastSnapshot,
+    @Schema(
+            value =
+                "On the copy of a group that is defined on the quorum cluster: the number and digest of the last spec that it got from there.",
+            maxLength = 128)
+        @Nullable String specRevision) {
 
   /** Maximum number of entries in a VM's {@code snapshots}. */
   public static final int MAX_SNAPSHOTS = 14;

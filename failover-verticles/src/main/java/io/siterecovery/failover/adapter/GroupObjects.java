@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.core.deletion.DeletionReason;
 import io.siterecovery.failover.core.deletion.Provenance;
+import io.siterecovery.failover.core.group.membership.CopyOrigin;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
@@ -130,7 +131,34 @@ public final class GroupObjects {
     }
     return at(e.cluster(), group)
         .patch(patch)
-        .onSuccess(_ -> before.ifPresent(copy -> reportPower(group, e, copy)));
+        .onSuccess(_ -> before.ifPresent(copy -> reportPower(group, e, copy)))
+        .onSuccess(_ -> before.ifPresent(copy -> reportRevertedEdit(group, e, copy)));
+  }
+
+  private void reportRevertedEdit(
+      GroupId group,
+      GroupEffect.UpdateCopy e,
+      TypedResource<ProtectionGroupSpec, ProtectionGroupStatus> before) {
+    String copied = before.meta().annotations().get(ApiGroups.COPIED_SPEC);
+    boolean reverted =
+        copied != null
+            && CopyOrigin.isOfQuorum(before.meta())
+            && before
+                .readableSpec()
+                .map(SpecReconciliation::digest)
+                .filter(
+                    was -> !was.equals(copied) && !was.equals(SpecReconciliation.digest(e.spec())))
+                .isPresent();
+    if (reverted) {
+      at(e.cluster(), group)
+          .recordEvent(
+              before.meta().uid(),
+              "EditReverted",
+              "An edit of this copy was reverted, because the group is defined on the quorum cluster. To change it, edit the ProtectionGroup in %s there, or ask the deployment's administrator"
+                  .formatted(ports.tenant().namespace()),
+              true,
+              ports.clock().instant());
+    }
   }
 
   /** Only an original in {@code dr-<d>} sets this field, and doing so may revert a user's edit. */

@@ -104,7 +104,8 @@ class EditedCopiesTest {
   }
 
   @Test
-  void an_edited_copy_replaces_an_invalid_original_at_the_quorum_cluster() throws Exception {
+  void the_copy_that_was_not_edited_replaces_an_invalid_original_at_the_quorum_cluster()
+      throws Exception {
     String in = "\", \"namespace\": \"";
     ProtectionGroupSpec copied =
         new ProtectionGroupSpec(
@@ -123,7 +124,7 @@ class EditedCopiesTest {
     group("east", "vm" + in + "shop", NOON, annotations);
     group("west", "added" + in + "shop", NOON, annotations);
     group(FactKey.QUORUM, "dr-prod", "vm" + in + "shop\"}, {\"name\": \"stray", NOON, Map.of());
-    assertThat(members()).containsExactly("added");
+    assertThat(members()).containsExactly("vm");
   }
 
   @Test

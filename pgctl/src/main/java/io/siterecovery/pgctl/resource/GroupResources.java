@@ -79,8 +79,8 @@ public record GroupResources(GroupName name, List<StoredGroup> objects, List<Fai
   }
 
   /**
-   * The objects to edit. The control plane writes an edit of a copy back to the original, so a copy
-   * stands in for an original that cannot be read.
+   * The objects to edit. The control plane writes an edit of a copy back to an original at a site,
+   * so a copy stands in for such an original if it cannot be read.
    *
    * @throws Failure during a failover, and while the original and its copy conflict
    */
@@ -91,6 +91,12 @@ public record GroupResources(GroupName name, List<StoredGroup> objects, List<Fai
           Failure.Kind.REFUSED,
           "group %s has conflicting edits on two clusters. Resolve them first: pgctl describe pg %s"
               .formatted(name, current().group().argument()));
+    }
+    if (originals().isEmpty() && isDefinedOnQuorum()) {
+      throw new Failure(
+          Failure.Kind.REFUSED,
+          "group %s is defined on the quorum cluster, where it cannot be read, and edits of its copies are reverted. Ask the deployment's administrator, or check your access with: pgctl config test"
+              .formatted(name));
     }
     return originals().isEmpty() ? List.of(current()) : originals();
   }

@@ -191,6 +191,18 @@ class GroupCommandsTest {
   }
 
   @Test
+  void a_copy_is_not_edited_in_place_of_an_original_on_the_quorum_cluster() {
+    for (ObjectNode site : List.of(original, copy)) {
+      annotations(site).put(ApiGroups.COPY_OF, "x").put(ApiGroups.COPIED_FROM, "quorum/3");
+    }
+    clusters.down.add("three");
+
+    assertThatThrownBy(() -> remove("app", "-y"))
+        .hasMessageContaining("is defined on the quorum cluster");
+    assertThat(clusters.writes).isEmpty();
+  }
+
+  @Test
   void an_alias_is_edited_too_without_restarting_a_stopped_group() throws Exception {
     ObjectNode alias = clusters.put("one", ALIAS_PROTECTION_GROUP, "web", GROUP);
     annotations(alias).put("argocd.argoproj.io/tracking-id", "shop");

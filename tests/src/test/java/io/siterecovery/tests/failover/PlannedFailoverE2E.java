@@ -115,26 +115,6 @@ class PlannedFailoverE2E {
         .isLessThan(lastRun("cluster1", "production/group-1-vm-2").to());
     assertThat(lastRun("cluster2", "production/group-1-vm-1").from())
         .isGreaterThan(lastRun("cluster2", "production/group-1-vm-2").from());
-
-    in.dr.ok(
-        "patch",
-        "pg",
-        "hub-group",
-        "-n",
-        "production",
-        "--type=merge",
-        "-p",
-        "{\"spec\": {\"priority\": 2}}");
-    await()
-        .atMost(FailoverWorld.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        List.of(
-                            in.quorum.field("pg", "hub-group", "dr-prod", "{.spec.priority}"),
-                            in.primary.field("pg", "hub-group", "production", "{.spec.priority}"),
-                            in.dr.field("pg", "hub-group", "production", "{.spec.priority}")))
-                    .containsOnly("2"));
   }
 
   private VmHistories.Run lastRun(String cluster, String vm) {

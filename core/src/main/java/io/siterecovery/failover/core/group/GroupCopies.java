@@ -72,7 +72,7 @@ final class GroupCopies {
   private void reconcileSpec(Definition definition) {
     List<SpecReconciliation> pairs = SpecReconciliation.of(observed);
     if (definition.at().isEmpty()) {
-      // The original takes one edit at a time.
+      // A restored original takes its newer spec from one of the copies.
       pairs.stream()
           .filter(SpecReconciliation::isCopyEdited)
           .filter(pair -> observed.site(pair.copyAt()).orElseThrow().known())

@@ -74,7 +74,7 @@ class GroupResolverTest {
           -          | b invalid       | a copy         | east    | StandIn east a    | - COPY
           -          | a               | b copy invalid | east    | Original east a   | ORIGINAL -
           -          | b invalid       | -              | east    | Invalid           | - -
-          c invalid  | a copy quorum   | b copy quorum  | east    | StandIn quorum b  | COPY COPY
+          c invalid  | a copy quorum   | b copy quorum  | east    | StandIn quorum a  | COPY COPY
           c invalid  | -               | a copy         | east    | Invalid           | - COPY
           # The original was recreated or restored. Only a stray leaves it a VM in this namespace.
           c stray    | -               | a copy quorum old | east | StandIn quorum a  | - COPY

@@ -9,12 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.membership.SpecRevision;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.DrbdTaints;
 import io.siterecovery.failover.core.group.model.FailoverDurations;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupEffect.Settle;
 import io.siterecovery.failover.core.group.model.GroupEffect.UpdateCopy;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
@@ -26,6 +28,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.ProtectionGroupStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,98 +49,98 @@ class QuorumEditsTest {
   private final Stored standby = copy();
 
   @Test
-  void an_edit_at_the_active_site_reaches_the_original_and_the_standby_site() {
+  void an_edit_of_either_copy_is_reverted() {
     active.spec = spec(null, "a", "b");
-
-    settle();
-
-    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(EDITED);
-    assertThat(refusal(false)).isEmpty();
-  }
-
-  @Test
-  void copies_follow_the_original_also_after_an_edit_was_written_to_it() {
-    active.spec = EDITED;
-    settle();
-
-    original.spec = OTHER;
-    settle();
-
-    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(OTHER);
-  }
-
-  @Test
-  void conflicting_edits_both_stay_and_only_a_planned_failover_is_refused() {
-    active.spec = EDITED;
-    original.spec = OTHER;
-
-    settle();
-
-    assertThat(List.of(original.spec, active.spec, standby.spec))
-        .containsExactly(OTHER, EDITED, OTHER);
-    assertThat(refusal(true)).isEmpty();
-    assertThat(refusal(false).orElseThrow().reason()).isEqualTo("Contested");
-    assertThat(refusal(false).orElseThrow().message())
-        .contains("was edited on " + TARGET, "virtualMachines[b]", "-n dr-prod");
-  }
-
-  @Test
-  void a_user_discards_either_version() {
-    active.spec = EDITED;
-    original.spec = OTHER;
-    original.annotations.put(ApiGroups.ADOPT, "true");
-    settle();
-    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(EDITED);
-
-    active.spec = BEFORE;
-    original.spec = OTHER;
-    active.annotations.put(ApiGroups.ADOPT, "true");
-    settle();
-    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(OTHER);
-  }
-
-  @Test
-  void of_two_edited_copies_the_active_one_wins_and_the_other_is_kept() {
-    active.spec = EDITED;
     standby.spec = OTHER;
 
     settle();
 
-    assertThat(List.of(original.spec, active.spec, standby.spec))
-        .containsExactly(EDITED, EDITED, OTHER);
-    assertThat(refusal(false).orElseThrow().message()).contains("was edited on " + SOURCE);
+    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(BEFORE);
+    assertThat(refusal(false)).isEmpty();
   }
 
   @Test
-  void a_tool_that_reverts_the_original_does_not_revert_the_edit() {
+  void the_original_wins_if_a_copy_was_edited_too() {
+    active.spec = EDITED;
+    original.spec = OTHER;
+
+    settle();
+
+    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(OTHER);
+    assertThat(refusal(false)).isEmpty();
+  }
+
+  @Test
+  void a_restored_original_takes_back_its_newer_spec() {
+    restoreAfterAnEdit();
+
+    settle();
+
+    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(EDITED);
+  }
+
+  @Test
+  void a_restored_original_takes_nothing_from_a_copy_that_was_edited_since() {
+    restoreAfterAnEdit();
+    active.spec = OTHER;
+
+    settle();
+
+    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(EDITED);
+  }
+
+  @Test
+  void annotations_on_the_copies_cannot_make_the_original_look_restored() {
+    settle();
+    for (Stored copy : List.of(active, standby)) {
+      String digest = SpecReconciliation.digest(EDITED);
+      copy.spec = EDITED;
+      copy.annotations.put(ApiGroups.COPIED_SPEC, digest);
+      copy.annotations.put(SpecRevision.ANNOTATION, "99/" + digest);
+    }
+
+    settle();
+
+    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(BEFORE);
+  }
+
+  @Test
+  void a_copy_cannot_take_a_replaced_original_back_to_its_previous_spec() {
+    settle();
+    original.spec = EDITED;
+    settle();
+    original.spec = OTHER;
+    List.of(original, active, standby).forEach(o -> o.annotations.remove(SpecRevision.ANNOTATION));
+    settle();
+
     active.spec = EDITED;
     settle();
 
+    assertThat(List.of(original.spec, active.spec, standby.spec)).containsOnly(OTHER);
+  }
+
+  private void restoreAfterAnEdit() {
+    settle();
+    Map<String, String> backup = Map.copyOf(original.annotations);
+    original.spec = EDITED;
+    settle();
     original.spec = BEFORE;
-    settle();
-
-    assertThat(List.of(original.spec, active.spec, standby.spec))
-        .containsExactly(BEFORE, EDITED, BEFORE);
-    assertThat(refusal(false).orElseThrow().message()).contains("then reverted");
-  }
-
-  @Test
-  void the_original_still_stops_a_group_with_conflicting_edits() {
-    active.spec = EDITED;
-    original.spec = OTHER.withDesiredState("stopped");
-
-    settle();
-
-    assertThat(active.spec).isEqualTo(EDITED.withDesiredState("stopped"));
+    original.annotations.putAll(backup);
   }
 
   /** Carries out the writes to the three objects until none is left. */
   private void settle() {
-    for (int round = 0; round < 5; round++) {
+    for (int round = 0; round < 8; round++) {
       List<GroupEffect> writes =
           GroupPolicy.decide(observe()).actions().stream()
               .filter(a -> a instanceof Settle || a instanceof UpdateCopy)
               .toList();
+      if (writes.isEmpty()) {
+        writes = SpecRevision.toRecord(observe()).<List<GroupEffect>>map(List::of).orElse(writes);
+      }
+      for (WriteStatus write : new GroupReport(observe()).statuses(_ -> true)) {
+        at(write).status = write.status();
+      }
       if (writes.isEmpty()) {
         return;
       }
@@ -146,8 +149,12 @@ class QuorumEditsTest {
     throw new AssertionError("the writes do not end");
   }
 
+  private Stored at(GroupEffect write) {
+    return write.site().map(s -> s.equals(TARGET) ? active : standby).orElse(original);
+  }
+
   private void carryOut(GroupEffect write) {
-    Stored object = write.site().map(s -> s.equals(TARGET) ? active : standby).orElse(original);
+    Stored object = at(write);
     object.annotations.remove(ApiGroups.ADOPT);
     if (write instanceof Settle settle) {
       object.spec = settle.spec();
@@ -215,9 +222,10 @@ class QuorumEditsTest {
   private static final class Stored {
     final Map<String, String> annotations = new HashMap<>();
     ProtectionGroupSpec spec = BEFORE;
+    ProtectionGroupStatus status = GroupScene.NO_STATUS;
 
     Copy observed() {
-      return new Copy(GroupScene.meta("u", Map.copyOf(annotations)), spec, GroupScene.NO_STATUS);
+      return new Copy(GroupScene.meta("u", Map.copyOf(annotations)), spec, status);
     }
   }
 }

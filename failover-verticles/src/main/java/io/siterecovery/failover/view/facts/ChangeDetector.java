@@ -346,8 +346,9 @@ final class ChangeDetector {
         was.meta().deleting() == is.meta().deleting() && was.finalizers().equals(is.finalizers());
     if (statusOnly
         && was.status().equals(is.status())
+        && !key.cluster().equals(FactKey.QUORUM)
         && !was.meta().annotations().equals(is.meta().annotations())) {
-      // Only its revision is new.
+      // Only its revision is new. That of an original in dr-<d> goes into the status of its copies.
       return new Change.Machines(key.namespace(), Set.of());
     }
     return group

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.membership;
 
+import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.deletion.Provenance;
 import io.siterecovery.failover.core.group.model.GroupEffect.RecordOrigin;
 import io.siterecovery.failover.core.group.model.GroupEffect.SealCopy;
@@ -66,7 +67,11 @@ public final class CopyOrigin {
   }
 
   public static boolean isOfQuorum(Copy copy) {
-    return recorded(copy).startsWith(QUORUM);
+    return isOfQuorum(copy.meta());
+  }
+
+  public static boolean isOfQuorum(ObjectMeta copy) {
+    return copy.annotations().getOrDefault(ApiGroups.COPIED_FROM, "").startsWith(QUORUM);
   }
 
   /**

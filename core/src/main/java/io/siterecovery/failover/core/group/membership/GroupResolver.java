@@ -171,7 +171,7 @@ public record GroupResolver(
     return Optional.of(new Definition(at, original.meta(), spec));
   }
 
-  /** An edited copy is preferred, or its edit would overwrite the invalid original. */
+  /** A copy that was not edited is preferred, because edits of these copies do not count. */
   private Optional<Definition> lastValidOnQuorumCluster() {
     return quorum
         .object()
@@ -180,7 +180,7 @@ public record GroupResolver(
                 copies()
                     .filter(
                         copy -> copy.isOf(invalid.meta().uid()) || isOfPredecessor(copy, invalid))
-                    .min(Comparator.comparing(SpecReconciliation::isAsCopied))
+                    .max(Comparator.comparing(SpecReconciliation::isAsCopied))
                     .map(copy -> lastValid(Optional.empty(), invalid, copy)));
   }
 

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * and is not compared. An original that was {@linkplain SpecRevision restored} to an older state
  * follows its copy.
  *
- * <p>An original in {@code dr-<d>} has two copies, and always applies. An edit of one copy is
- * written to the original, and reaches the other copy from there.
+ * <p>An original in {@code dr-<d>} has two copies, and always applies. Users who can edit a copy
+ * may have no rights on the quorum cluster, so their edits are reverted, and nothing that they can
+ * write on a copy decides whether the original is changed.
  *
  * @param originalAt empty for {@code dr-<d>}
  */
@@ -120,6 +121,9 @@ public record SpecReconciliation(
     if (isSame(original.spec(), copy.spec())) {
       return Change.NONE;
     }
+    if (originalAt.isEmpty()) {
+      return isCopyEdited() ? Change.COPY : Change.ORIGINAL;
+    }
     if (isToBeReplaced(copy)) {
       return Change.ORIGINAL;
     }
@@ -134,8 +138,12 @@ public record SpecReconciliation(
     return copied.equals(digest(original.spec())) ? Change.COPY : Change.BOTH;
   }
 
-  /** Whether the copy has an edit that the original lacks, and that no user has discarded. */
+  /** Whether the copy has an edit that the original lacks, and that is not to be discarded. */
   public boolean isCopyEdited() {
+    if (originalAt.isEmpty()) {
+      return !isSame(original.spec(), copy.spec())
+          && SpecRevision.isRestoredOnQuorum(original, copy);
+    }
     if (isSame(original.spec(), copy.spec()) || isToBeReplaced(copy)) {
       return false;
     }
@@ -173,22 +181,14 @@ public record SpecReconciliation(
     if (change() != Change.COPY) {
       return Optional.empty();
     }
-    String digests = digest(original.spec()) + "/" + digest(copy.spec()) + suffix();
+    String digests = digest(original.spec()) + "/" + digest(copy.spec());
     return Optional.of(
         new Settle(originalAt, original, effectiveSpec(), Map.of(ApiGroups.CARRIED_SPEC, digests)));
   }
 
-  /** The digests before and after the last write to the original, if it came from this copy. */
+  /** The digests before and after the last write to the original. */
   private String lastWriteBack() {
-    String stored = original.meta().annotations().getOrDefault(ApiGroups.CARRIED_SPEC, "");
-    return stored.endsWith(suffix())
-        ? stored.substring(0, stored.length() - suffix().length())
-        : "";
-  }
-
-  /** Tells two copies apart, so that a revert is a conflict only for the one that was edited. */
-  private String suffix() {
-    return originalAt.isPresent() ? "" : "@" + copyAt.name();
+    return original.meta().annotations().getOrDefault(ApiGroups.CARRIED_SPEC, "");
   }
 
   static boolean isAsCopied(Copy copy) {
@@ -235,11 +235,11 @@ public record SpecReconciliation(
     return of(observed).stream()
         .filter(pair -> pair.change() == Change.BOTH)
         .findFirst()
-        .map(pair -> pair.contested(observed.group(), observed.deployment()));
+        .map(pair -> pair.contested(observed.group()));
   }
 
-  private Condition contested(GroupId group, String deployment) {
-    String here = originalAt.map(ClusterId::name).orElse("the quorum cluster");
+  private Condition contested(GroupId group) {
+    String here = originalAt.orElseThrow().name();
     String there = copyAt.name();
     List<String> differences =
         Difference.between(
@@ -260,11 +260,11 @@ public record SpecReconciliation(
                 isReverted(digest(copy.spec())) ? "then reverted" : "also",
                 here,
                 String.join(", ", differences),
-                originalAt.isPresent() ? there : here,
+                there,
                 there,
                 Commands.adoptGroup(group.name(), group.namespace()),
                 here,
-                originalAt.isPresent() ? group.namespace() : "dr-" + deployment));
+                group.namespace()));
   }
 
   /**

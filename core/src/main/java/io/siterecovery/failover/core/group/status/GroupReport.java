@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.StartCheck;
 import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
+import io.siterecovery.failover.core.group.membership.SpecRevision;
 import io.siterecovery.failover.core.group.membership.SyncDirection;
 import io.siterecovery.failover.core.group.membership.Validation;
 import io.siterecovery.failover.core.group.model.GroupConditions;
@@ -357,6 +358,11 @@ public final class GroupReport {
             .lastSnapshot(SnapshotReport.newest(members).orElse(null))
             .pastDataAtRisk(RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()))
             .unprotected(validations.unprotected())
+            .specRevision(
+                site.object()
+                    .filter(copy::equals)
+                    .flatMap(_ -> SpecRevision.forStatus(observed, site))
+                    .orElse(before.specRevision()))
             .planStage(
                 observed.quorumClusterListed()
                     ? observed.planStage().orElse(null)
