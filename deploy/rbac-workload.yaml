@@ -19,7 +19,8 @@ rules:
     resources: [namespaces]
     resourceNames: [kube-system]
     verbs: [get]
-  # The start guard: one label and three annotations on each namespace that has groups.
+  # The start guard: one label and three annotations on each namespace that has groups. Also the Pod Security level
+  # of a test's namespace.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get, list, patch]
@@ -44,12 +45,12 @@ rules:
     resources: [network-attachment-definitions]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [instancetype.kubevirt.io]
-    resources:
-      - virtualmachineinstancetypes
-      - virtualmachineclusterinstancetypes
-      - virtualmachinepreferences
-      - virtualmachineclusterpreferences
+    resources: [virtualmachineinstancetypes, virtualmachinepreferences]
     verbs: [get, list, watch, create, patch, delete]
+  # Never synced, because all namespaces share them. A VM starts from its revision of them, which is synced.
+  - apiGroups: [instancetype.kubevirt.io]
+    resources: [virtualmachineclusterinstancetypes, virtualmachineclusterpreferences]
+    verbs: [get, list, watch]
   - apiGroups: [apps]
     resources: [controllerrevisions]
     verbs: [get, list, watch, create, patch, delete]
@@ -72,7 +73,7 @@ rules:
   - apiGroups: [snapshot.kubevirt.io]
     resources: [virtualmachinesnapshots]
     verbs: [get, list, create, delete]
-  # Compared with VM sizes before a failover, to check that the VMs will be allowed to start.
+  # Compared with VM sizes before a failover and during a test, to check that the VMs will be allowed to start.
   - apiGroups: [""]
     resources: [resourcequotas, limitranges]
     verbs: [list]

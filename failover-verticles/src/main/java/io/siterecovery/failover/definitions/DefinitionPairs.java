@@ -118,6 +118,8 @@ public final class DefinitionPairs {
   private void add(Member member) {
     for (Need need : needs(member)) {
       configuration(need)
+          // A VM that has a revision does not need its cluster-wide instance type at either site.
+          .filter(kind -> kind.namespaced() || !Boolean.TRUE.equals(need.optional()))
           .filter(
               _ ->
                   !need.isOutside(namespace)

@@ -119,7 +119,7 @@ final class ExclusiveCopies {
       return Optional.empty();
     }
     return ResourceKind.CONFIGURATION.stream()
-        .filter(kind -> kind.qualified().equals(need.kind()))
+        .filter(kind -> kind.namespaced() && kind.qualified().equals(need.kind()))
         .findAny()
         .flatMap(kind -> made(kind, need.namespace(), need.name(), direction));
   }

@@ -222,6 +222,10 @@ public final class DefinitionCopy {
     if (kind.equals(ResourceKind.PRIORITY_CLASS)) {
       return "it affects scheduling across the whole cluster; create it manually at the other site";
     }
+    if (kind.equals(ResourceKind.CLUSTER_INSTANCETYPE)
+        || kind.equals(ResourceKind.CLUSTER_PREFERENCE)) {
+      return "all namespaces share it, and the VM has no revision of it yet. If this persists, ask an administrator to create it at the other site";
+    }
     return source.path("type").asText().equals(TOKEN)
         ? "it contains a token that is valid only on its own cluster"
         : "";

@@ -23,11 +23,7 @@ record ConfigurationSync(ObjectSync sync) {
 
   /** Instance types and preferences. Each version of KubeVirt brings its own. */
   private static final Set<ResourceKind> SIZES =
-      Set.of(
-          ResourceKind.INSTANCETYPE,
-          ResourceKind.CLUSTER_INSTANCETYPE,
-          ResourceKind.PREFERENCE,
-          ResourceKind.CLUSTER_PREFERENCE);
+      Set.of(ResourceKind.INSTANCETYPE, ResourceKind.PREFERENCE);
 
   Step step() {
     String unusable = DefinitionCopy.uselessElsewhere(sync.kind(), sync.source());
@@ -40,20 +36,11 @@ record ConfigurationSync(ObjectSync sync) {
             && (new Overwrite(sync.kind(), sync.source(), sync.found().get()).isSiteSpecific()
                 || !unusable.isEmpty()
                 || (refusal.isPresent() && !sync.isOurs()));
-    return hasOwnVersion || isLeftToItsOperator()
+    return hasOwnVersion
         ? new Step.Nothing()
         : refusal
             .map(this::refuse)
             .orElseGet(() -> sync.createOrCompare(sync::create, this::compare));
-  }
-
-  /** An upgrade at the standby site may have removed a cluster-wide object on purpose. */
-  private boolean isLeftToItsOperator() {
-    return SIZES.contains(sync.kind())
-        && sync.pair().optional()
-        && sync.found().isEmpty()
-        && sync.source().at("/metadata/labels").has("app.kubernetes.io/managed-by")
-        && sync.id().namespace().isEmpty();
   }
 
   private Step refuse(String why) {

@@ -35,9 +35,7 @@ record LastSync(ResourceKind kind, JsonNode source, JsonNode standby) {
                   ResourceKind.CONFIG_MAP,
                   ResourceKind.NETWORK_ATTACHMENT,
                   ResourceKind.INSTANCETYPE,
-                  ResourceKind.CLUSTER_INSTANCETYPE,
-                  ResourceKind.PREFERENCE,
-                  ResourceKind.CLUSTER_PREFERENCE))
+                  ResourceKind.PREFERENCE))
           .collect(Collectors.toUnmodifiableSet());
 
   /** Count, own digest, the peer's digest, and namespace/name, which differs in a clone. */

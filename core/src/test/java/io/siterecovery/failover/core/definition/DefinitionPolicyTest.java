@@ -291,21 +291,25 @@ class DefinitionPolicyTest extends DefinitionScene {
   }
 
   @Test
-  void a_preference_that_an_upgrade_has_removed_is_not_recreated_for_a_vm_with_its_revision()
+  void a_cluster_wide_instance_type_or_preference_is_neither_created_nor_changed()
       throws Exception {
-    JsonNode managed =
+    JsonNode source = yaml("{metadata: {name: large, uid: u1}, spec: {cpu: {guest: 8}}}");
+    JsonNode earlierCopy =
         yaml(
-            "{metadata: {name: old, uid: u1, labels: {app.kubernetes.io/managed-by: virt-operator}}, spec: {}}");
-    var id = new DefinitionPair.ObjectRef(ResourceKind.CLUSTER_PREFERENCE, "", "old");
-    DefinitionPair any = pair(id.kind());
-    for (boolean hasRevision : List.of(true, false)) {
+            "{metadata: {name: large, uid: u2, annotations: {%s: u1, %s: u2}}, spec: {cpu: {guest: 4}}}"
+                .formatted(ApiGroups.COPY_OF, ApiGroups.SEAL));
+    for (ResourceKind kind :
+        List.of(ResourceKind.CLUSTER_INSTANCETYPE, ResourceKind.CLUSTER_PREFERENCE)) {
+      DefinitionPair any = pair(kind);
+      var id = new DefinitionPair.ObjectRef(kind, "", "large");
+      var needed = new DefinitionPair(id, "web", false, any.here(), any.there());
+
+      assertThat(mending.step(needed, Optional.of(source), Optional.empty(), Optional.empty()))
+          .isInstanceOfSatisfying(
+              Step.Report.class, report -> assertThat(report.problem().prevents()).isTrue());
       assertThat(
-              mending.step(
-                  new DefinitionPair(id, "web", hasRevision, any.here(), any.there()),
-                  Optional.of(managed),
-                  Optional.empty(),
-                  Optional.empty()))
-          .isInstanceOf(hasRevision ? Step.Nothing.class : Step.Create.class);
+              mending.step(needed, Optional.of(source), Optional.of(earlierCopy), Optional.empty()))
+          .isInstanceOf(Step.Nothing.class);
     }
   }
 
