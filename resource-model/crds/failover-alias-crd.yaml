@@ -660,7 +660,7 @@ spec:
                     type: string
                     maxLength: 253
                   groups:
-                    description: Groups with VMs on those nodes. Those of other deployments are only counted.
+                    description: Groups with VMs on those nodes. Those of other namespaces and deployments are only counted.
                     type: array
                     items:
                       type: string

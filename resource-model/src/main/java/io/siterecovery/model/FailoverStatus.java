@@ -110,7 +110,7 @@ public record FailoverStatus(
           String cluster,
       @Schema(
               value =
-                  "Groups with VMs on those nodes. Those of other deployments are only counted.",
+                  "Groups with VMs on those nodes. Those of other namespaces and deployments are only counted.",
               maxItems = 4096)
           List<String> groups,
       @Schema("True if force would override the check.") boolean canForce) {}

@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.failovers.TaintRemoval.Removal;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
@@ -107,7 +108,8 @@ final class FailoverEffectExecutor {
               + (effect.stored().despite().isEmpty()
                   ? ""
                   : " by force, although these groups have VMs on the node: "
-                      + String.join(", ", effect.stored().despite()));
+                      + AffectedGroups.ofNames(effect.stored().despite())
+                          .described(group.namespace()));
       LOG.atInfo()
           .addKeyValue("tenant", runtime.tenant())
           .addKeyValue("group", group)

@@ -23,6 +23,16 @@ record TestId(String cluster, String namespace, String name) {
     return cluster.equals(FactKey.QUORUM);
   }
 
+  /** Whether those who read this test's status may know the objects of a namespace. */
+  boolean mayName(String other) {
+    return isOnQuorum() || namespace.equals(other);
+  }
+
+  /** Another test, as this test's status calls it. */
+  String nameOf(TestId other) {
+    return mayName(other.namespace) ? "test " + other : "a test of another namespace";
+  }
+
   @Override
   public String toString() {
     return cluster + "/" + namespace + "/" + name;

@@ -13,8 +13,6 @@ import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverStatus;
 import io.siterecovery.model.TestFailoverStatus.WritePause;
 import io.siterecovery.platform.KubernetesApi;
-import io.siterecovery.platform.KubernetesFailure;
-import io.siterecovery.platform.KubernetesFailure.Reason;
 import java.util.Optional;
 
 /**
@@ -48,7 +46,11 @@ final class TestQueue {
     if (test.isWaiting()) {
       Optional<GroupId> moves = views.groups().stream().filter(views::isInOperation).findFirst();
       if (moves.isPresent()) {
-        return new Turn.Later("waiting for the failover of " + moves.get());
+        return new Turn.Later(
+            "waiting for the failover of "
+                + (test.id().mayName(moves.get().namespace())
+                    ? moves.get().toString()
+                    : "a group of another namespace"));
       }
     }
     if (views.isTakingSnapshot()) {
@@ -72,12 +74,13 @@ final class TestQueue {
       TestId other,
       TypedResource<TestFailoverSpec, TestFailoverStatus> resource) {
     TestFailoverStatus status = resource.status();
+    String named = test.id().nameOf(other);
     WritePause pause = status.writePause();
     if (pause != null && pause.until() == null) {
-      return Optional.of("waiting for the snapshot of " + other);
+      return Optional.of("waiting for the snapshot of " + named);
     }
     if (test.isWaiting() && status.cluster() != null && status.result() == null) {
-      return Optional.of("waiting for test " + other + " to finish");
+      return Optional.of("waiting for " + named + " to finish");
     }
     boolean hasNamespace =
         status.cluster() != null
@@ -88,7 +91,7 @@ final class TestQueue {
                         && !(other.isOnQuorum() && isOfSameRun(test, spec)));
     return hasNamespace
         ? Optional.of(
-            "waiting for namespace %s, which is in use by %s".formatted(test.namespace(), other))
+            "waiting for namespace %s, which is in use by %s".formatted(test.namespace(), named))
         : Optional.empty();
   }
 
@@ -100,22 +103,14 @@ final class TestQueue {
 
   /** Whether a namespace is free for the test with this uid. */
   static Turn in(KubernetesApi site, String namespace, String test) {
-    Optional<String> owner;
-    try {
-      owner = new TestObjects(site, namespace, test).namespaceOf();
-    } catch (KubernetesFailure failure) {
-      if (failure.reason() != Reason.FORBIDDEN) {
-        throw failure;
-      }
-      return new Turn.Never(
-          exists(site, namespace) ? taken(site, namespace) : notPermitted(site, namespace));
+    // RBAC cannot restrict create to names, so only this permission shows that the name is
+    // granted. It comes first, so that a user cannot find out which other namespaces exist.
+    if (!await(site.isAllowed("delete", ResourceKind.NAMESPACE, namespace, namespace))) {
+      return new Turn.Never(notPermitted(site, namespace));
     }
+    Optional<String> owner = new TestObjects(site, namespace, test).namespaceOf();
     if (owner.isEmpty() || owner.get().equals(test)) {
-      // RBAC cannot restrict create to names, so only this permission shows that the name is
-      // granted.
-      return await(site.isAllowed("delete", ResourceKind.NAMESPACE, namespace, namespace))
-          ? new Turn.Now()
-          : new Turn.Never(notPermitted(site, namespace));
+      return new Turn.Now();
     }
     return owner.get().isEmpty()
         ? new Turn.Never(taken(site, namespace))
@@ -133,18 +128,5 @@ final class TestQueue {
     return ("namespace %s already exists on %s, but a test creates and deletes its own namespace."
             + " Omit testNamespace, or set it to a namespace that does not exist")
         .formatted(namespace, site.name());
-  }
-
-  /**
-   * Whether a namespace exists. An account that may not read it can still read the ServiceAccount
-   * that each namespace has, and VMs.
-   */
-  private static boolean exists(KubernetesApi site, String namespace) {
-    try {
-      return await(site.get(ResourceKind.SERVICE_ACCOUNT, namespace, "default")).isPresent()
-          || !await(site.list(ResourceKind.VIRTUAL_MACHINE, namespace, null)).isEmpty();
-    } catch (KubernetesFailure unknown) {
-      return false;
-    }
   }
 }

@@ -270,7 +270,7 @@ final class MemberDisks {
                 .flatMap(v -> view.neighbour(cluster, v, namespace, members))
                 .map(
                     other ->
-                        "shares its DRBD resource with PVC "
+                        "shares its DRBD resource with "
                             + other
                             + ", so they can only fail over together"));
   }

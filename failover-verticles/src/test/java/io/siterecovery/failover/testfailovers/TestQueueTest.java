@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.adapter.InMemoryCluster;
 import io.siterecovery.failover.adapter.TestObjects;
 import io.siterecovery.failover.testfailovers.TestQueue.Turn;
@@ -80,23 +81,23 @@ class TestQueueTest {
             KubernetesFailure.class, f -> assertThat(f.reason()).isEqualTo(Reason.ALREADY_EXISTS));
   }
 
-  /** Roles of earlier releases may read only those namespaces that they may delete. */
   @Test
-  void an_unreadable_namespace_is_detected_by_its_service_account() {
-    site.hide(ResourceKind.NAMESPACE);
-    assertThat(turn())
-        .isEqualTo(
-            new Turn.Never(
-                "the control plane is not permitted to create and delete namespace payroll on west. Omit testNamespace, or add this name next to dr-test-isolated in rbac-workload.yaml"));
-    make(ResourceKind.SERVICE_ACCOUNT, "payroll", "default", Map.of());
-    assertThat(turn()).isEqualTo(exists());
+  void a_refusal_does_not_show_whether_a_namespace_that_is_not_for_tests_exists() {
+    site.deny("delete");
+    Turn ifAbsent = turn();
+    make(ResourceKind.NAMESPACE, "", "payroll", Map.of());
+    assertThat(turn()).isEqualTo(ifAbsent);
   }
 
   @Test
-  void a_namespace_with_vms_exists() {
-    site.hide(ResourceKind.NAMESPACE);
-    make(ResourceKind.VIRTUAL_MACHINE, "payroll", "salaries", Map.of());
-    assertThat(turn()).isEqualTo(exists());
+  void a_test_at_a_site_names_only_the_tests_of_its_own_namespace() {
+    TestId waiting = new TestId("west", "shop", "nightly");
+    TestId foreign = new TestId("west", "payroll", "salaries");
+
+    assertThat(waiting.nameOf(foreign)).isEqualTo("a test of another namespace");
+    assertThat(waiting.nameOf(new TestId("west", "shop", "web"))).isEqualTo("test west/shop/web");
+    assertThat(new TestId(FactKey.QUORUM, "dr-prod", "plan").nameOf(foreign))
+        .isEqualTo("test west/payroll/salaries");
   }
 
   private Turn turn() {

@@ -75,6 +75,14 @@ class MemberDisksTest {
   }
 
   @Test
+  void a_pvc_of_another_namespace_in_the_same_resource_is_not_named() {
+    view.apply(
+        volumeKey("pv-2"),
+        new PersistentVolumeFact(META, "d", "cg-1/1", "payroll", "salaries", "Bound", null));
+    assertThat(shared("web").orElseThrow()).contains("with a PVC of another namespace,");
+  }
+
+  @Test
   void a_shared_disk_is_attached_for_those_that_run_and_for_the_last_of_them() {
     machine("twin", "web-disk");
     put(ResourceKind.VOLUME_ATTACHMENT, "a", new VolumeAttachmentFact(META, "pv-1", "n", true));

@@ -99,7 +99,7 @@ class TaintsE2E {
         .contains(UNSAFE);
     in.primary.apply(request("default", "from-elsewhere", "third", ""));
     assertThat(refusal(in.primary, "default", "from-elsewhere"))
-        .startsWith(UNSAFE + "Conflicting PGs: production/first\n");
+        .startsWith(UNSAFE + "Conflicting PGs: 1 group of another namespace\n");
     assertThat(taints(in)).contains(LOST);
     assertThat(phase(in.primary, OURS, "web-vm-1")).isEqualTo("Running");
   }
@@ -113,7 +113,7 @@ class TaintsE2E {
     in.primary.apply(request(OURS, "forced", "second", "\n  force: true"));
     completes(in.primary, OURS, "forced");
     assertThat(condition(in, "forced", "SafetyOverridden"))
-        .contains("taints were removed by force", "production/first");
+        .contains("taints were removed by force", "on the nodes: first");
     assertThat(phase(in.dr, OURS, "web-vm-1")).isEqualTo("Running");
     awaitTaint(in);
   }

@@ -22,6 +22,11 @@ public record AffectedGroups(Set<GroupId> groups, int others) {
     groups = Set.copyOf(groups);
   }
 
+  /** The reverse of {@link #named}. */
+  public static AffectedGroups ofNames(List<String> names) {
+    return new AffectedGroups(names.stream().map(GroupId::parse).collect(Collectors.toSet()), 0);
+  }
+
   /** The affected groups without those of this deployment that {@code named} contains. */
   public AffectedGroups without(Set<String> named) {
     return new AffectedGroups(
@@ -47,12 +52,12 @@ public record AffectedGroups(Set<GroupId> groups, int others) {
   }
 
   /**
-   * The affected groups as text for users of a namespace; groups of that namespace are shown
-   * without it.
+   * The affected groups as text for users of a namespace. They may not see the groups of other
+   * namespaces, so those are only counted.
    */
   public String described(String namespace) {
     List<String> all = listed(namespace);
-    return others == 0 || all.size() == 1
+    return all.size() <= 1 || (others == 0 && elsewhere(namespace) == 0)
         ? String.join(", ", all)
         : String.join(", ", all.subList(0, all.size() - 1)) + " and " + all.getLast();
   }
@@ -61,13 +66,25 @@ public record AffectedGroups(Set<GroupId> groups, int others) {
   public List<String> listed(String namespace) {
     List<String> words =
         new ArrayList<>(
-            named().stream()
-                .map(g -> g.startsWith(namespace + "/") ? g.substring(namespace.length() + 1) : g)
+            groups.stream()
+                .filter(group -> group.namespace().equals(namespace))
+                .map(GroupId::name)
+                .sorted()
                 .toList());
+    long elsewhere = elsewhere(namespace);
+    if (elsewhere > 0) {
+      words.add(
+          elsewhere
+              + (elsewhere == 1 ? " group of another namespace" : " groups of other namespaces"));
+    }
     if (others > 0) {
       words.add(
           others + (others == 1 ? " group of another deployment" : " groups of other deployments"));
     }
     return words;
+  }
+
+  private long elsewhere(String namespace) {
+    return groups.stream().filter(group -> !group.namespace().equals(namespace)).count();
   }
 }

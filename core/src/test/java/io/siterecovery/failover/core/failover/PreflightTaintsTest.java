@@ -25,18 +25,19 @@ class PreflightTaintsTest extends PreflightScene {
         "UnsafeToRemoveTaints",
         """
         UNSAFE to remove taints on cluster2 - other Protection Groups have running VMs
-        Conflicting PGs: db, x/y
+        Conflicting PGs: db and 1 group of another namespace
         """,
         "t on n2",
         "force: true");
     dryRun = true;
-    assertRefused("UnsafeToRemoveTaints", "Conflicting PGs: db, x/y");
+    assertRefused("UnsafeToRemoveTaints", "Conflicting PGs: db and 1 group of another namespace");
     force = true;
     assertThat(evaluate())
         .isInstanceOfSatisfying(
             DryRunPassed.class,
             r ->
-                assertThat(r.remarks().getFirst()).contains("t on n2 would be removed", "db, x/y"));
+                assertThat(r.remarks().getFirst())
+                    .contains("t on n2 would be removed", "db and 1 group of another namespace"));
     dryRun = false;
     assertThat(evaluate()).isInstanceOf(Closing.class);
   }

@@ -95,6 +95,17 @@ class DnsPolicyTest extends NetworkScene {
   }
 
   @Test
+  void the_group_of_another_namespace_that_has_a_name_is_not_named() {
+    requests =
+        List.of(
+            new DnsPolicy.Request(GROUP, NOW, Set.of(NAME), Set.of()),
+            new DnsPolicy.Request(
+                new GroupId("payroll", "salaries"), NOW, Set.of(NAME), Set.of(NAME)));
+
+    assertRefused("belongs to a group of another namespace. Choose");
+  }
+
+  @Test
   void only_the_exact_targets_count_as_an_answer() {
     DnsRecord record = new DnsRecord(NAME, "AAAA", 30, List.of("2001:db8::1"));
 

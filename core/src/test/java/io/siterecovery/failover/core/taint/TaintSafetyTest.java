@@ -113,7 +113,7 @@ class TaintSafetyTest {
             new Instance(Optional.of("n2"), Optional.empty(), Optional.empty()));
     assertThat(whom).isEqualTo(new AffectedGroups(Set.of(NEIGHBOUR, ELSEWHERE), 2));
     assertThat(whom.described("production"))
-        .isEqualTo("default/shop, database and 2 groups of other deployments");
+        .isEqualTo("database, 1 group of another namespace and 2 groups of other deployments");
     assertThat(OTHERS.described("production")).isEqualTo("2 groups of other deployments");
   }
 

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.NotRecovered;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
+import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.model.Condition;
@@ -240,8 +241,8 @@ final class FailoverConditions {
     Optional.ofNullable(FailoverStatuses.taints(next, was))
         .map(FailoverStatus.Taints::despite)
         .filter(groups -> !groups.isEmpty())
-        .ifPresent(
-            groups -> byReason.put("TaintsRemoved", FORCED_TAINTS + String.join(", ", groups)));
+        .map(groups -> AffectedGroups.ofNames(groups).described(accepted.group().namespace()))
+        .ifPresent(groups -> byReason.put("TaintsRemoved", FORCED_TAINTS + groups));
     // Clients choose their own field manager name, so it is not verified.
     String through = client == null ? "" : CLIENT_PREFIX + client + ", unverified)";
     byReason.keySet().stream()

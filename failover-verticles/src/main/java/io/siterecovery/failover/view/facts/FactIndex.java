@@ -199,7 +199,11 @@ public final class FactIndex implements ChangeDetector.Disks {
             claim ->
                 !claim.namespace().equals(namespace)
                     || users(cluster, namespace, claim.name()).stream().noneMatch(vms::contains))
-        .map(claim -> claim.namespace() + "/" + claim.name())
+        .map(
+            claim ->
+                claim.namespace().equals(namespace)
+                    ? "PVC " + claim.namespace() + "/" + claim.name()
+                    : "a PVC of another namespace")
         .sorted()
         .findFirst();
   }

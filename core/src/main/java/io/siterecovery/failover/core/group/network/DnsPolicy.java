@@ -152,8 +152,11 @@ public final class DnsPolicy {
                     .filter(first -> !first.group().equals(observed.group()))
                     .map(
                         first ->
-                            "%s belongs to the group %s. Remove it from one of the two groups"
-                                .formatted(name.name(), first.group())));
+                            first.group().namespace().equals(observed.group().namespace())
+                                ? "%s belongs to the group %s. Remove it from one of the two groups"
+                                    .formatted(name.name(), first.group())
+                                : "%s belongs to a group of another namespace. Choose another name, or ask the deployment's administrator"
+                                    .formatted(name.name())));
   }
 
   private static ObjectNode object(
