@@ -27,16 +27,26 @@ public record NamespaceQuotas(Ports ports) {
   private record SiteNamespace(ClusterId site, String namespace) {}
 
   public Future<RemainingQuota> remaining(ClusterId site, String namespace) {
-    return remaining(new SiteNamespace(site, namespace));
+    return remaining(new SiteNamespace(site, namespace), false);
   }
 
-  /** Never fails: the site may be unreachable, or have older RBAC roles. */
-  private Future<RemainingQuota> remaining(SiteNamespace namespace) {
+  /** Fails if the limits cannot be read, for a caller that has to enforce them. */
+  public Future<RemainingQuota> required(ClusterId site, String namespace) {
+    return remaining(new SiteNamespace(site, namespace), true);
+  }
+
+  /**
+   * Unless it is required, this never fails: the site may be unreachable, or have older RBAC roles.
+   */
+  private Future<RemainingQuota> remaining(SiteNamespace namespace, boolean required) {
     var quotas = read(namespace, ResourceKind.RESOURCE_QUOTA);
     var ranges = read(namespace, ResourceKind.LIMIT_RANGE);
     return Future.join(quotas, ranges)
         .transform(
             both -> {
+              if (required && both.failed()) {
+                return Future.failedFuture(both.cause());
+              }
               List<Bound> bounds = new ArrayList<>();
               if (quotas.succeeded()) {
                 quotas.result().forEach(quota -> quota(namespace, quota, bounds));

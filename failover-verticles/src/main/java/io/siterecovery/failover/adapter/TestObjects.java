@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.failover.core.testfailover.CloneNames;
+import io.siterecovery.failover.core.testfailover.NamespaceRules;
 import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.failover.core.testfailover.TestVmBuilder;
 import io.siterecovery.failover.core.testfailover.network.CopyInterfaces;
@@ -115,6 +116,13 @@ public final class TestObjects {
     spec.putArray("ingress").addObject().putArray("from").addObject().putObject("podSelector");
     spec.putArray("egress").addObject().putArray("to").addObject().putObject("podSelector");
     create(ResourceKind.NETWORK_POLICY, policy);
+  }
+
+  /** Gives the test's namespace the Pod Security level of the VMs' own, before it has pods. */
+  public void restrictLike(String original) {
+    NamespaceRules.podSecurity(read(ResourceKind.NAMESPACE, "", original), readNamespace())
+        .ifPresent(
+            patch -> await(cluster.mergePatch(ResourceKind.NAMESPACE, "", namespace, patch)));
   }
 
   /**

@@ -8,8 +8,6 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.plan.model.Run;
 import io.siterecovery.failover.core.testfailover.network.NetworkCheck;
 import io.siterecovery.failover.core.testfailover.network.NetworkSelection;
 import io.siterecovery.failover.core.testfailover.network.OneNode;
@@ -138,7 +136,7 @@ record NetworkPreparation(DeploymentServices services, TestIsolation settings) {
   private Optional<OneNode> choose(TestContext test, TestFailoverStatus planned, ClusterId site) {
     String instance = services.runtime().instanceId();
     List<Demand> vms =
-        groups(test).stream()
+        test.groups(services).stream()
             .map(group -> new GroupFit(services.views().observe(group, instance, test.now())))
             .flatMap(group -> group.all(site).stream())
             .toList();
@@ -148,16 +146,5 @@ record NetworkPreparation(DeploymentServices services, TestIsolation settings) {
         await(new SiteUsage(services.ports(), site).pods()),
         vms,
         disks.stream().map(Disk::node).toList());
-  }
-
-  private List<GroupId> groups(TestContext test) {
-    Optional<String> uid = test.shared().map(Shared::runUid);
-    return services.store(TypedKind.RECOVERY_RUN).cached().stream()
-        .filter(run -> uid.equals(Optional.of(run.meta().uid())))
-        .map(run -> Run.of(run.name(), run.fact()))
-        .filter(Run::hasStarted)
-        .findFirst()
-        .map(Run::groups)
-        .orElse(List.of(test.group()));
   }
 }

@@ -2,11 +2,14 @@ package io.siterecovery.failover.testfailovers;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.failover.adapter.TestObjects;
+import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.plan.model.Run;
 import io.siterecovery.failover.core.testfailover.CloneNames;
 import io.siterecovery.failover.core.testfailover.TestNetwork;
 import io.siterecovery.failover.core.testfailover.TestObservation.Sharing;
+import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.failover.view.facts.TypedResource;
 import io.siterecovery.model.TestFailoverSpec;
 import io.siterecovery.model.TestFailoverSpec.Probe;
@@ -55,6 +58,18 @@ record TestContext(
     return shared()
         .map(run -> TestNetwork.owner(id.namespace(), run.runUid()))
         .orElseGet(this::uid);
+  }
+
+  /** The groups whose copies share the test's namespace, including its own. */
+  List<GroupId> groups(DeploymentServices services) {
+    Optional<String> uid = shared().map(Shared::runUid);
+    return services.store(TypedKind.RECOVERY_RUN).cached().stream()
+        .filter(run -> uid.equals(Optional.of(run.meta().uid())))
+        .map(run -> Run.of(run.name(), run.fact()))
+        .filter(Run::hasStarted)
+        .findFirst()
+        .map(Run::groups)
+        .orElse(List.of(group));
   }
 
   CloneNames names() {

@@ -59,6 +59,7 @@ public final class TestFailovers implements Capability {
   private final TestDisks disks;
   private final IsolationJob isolation;
   private final TestNetworks networks;
+  private final TestQuota quota;
   private final TestMachines machines = new TestMachines();
   private final ReconcileQueue<TestId> queue;
 
@@ -74,6 +75,7 @@ public final class TestFailovers implements Capability {
         Objects.requireNonNullElse(ports.tenant().zone().testIsolation(), TestIsolation.DEFAULT);
     this.isolation = new IsolationJob(settings);
     this.networks = new TestNetworks(settings);
+    this.quota = new TestQuota(services);
     this.store = services.store(TypedKind.TEST_FAILOVER);
     this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
     this.progress =
@@ -94,6 +96,7 @@ public final class TestFailovers implements Capability {
             disks,
             new TestPreparation(disks, views, runtime.instanceId()),
             new NetworkPreparation(services, settings),
+            quota,
             progress,
             queue::enqueue);
   }
@@ -209,6 +212,7 @@ public final class TestFailovers implements Capability {
         }
         case TestStep.CreateVolumes() -> {
           disks.create(test, objects(test));
+          objects(test).restrictLike(test.group().namespace());
           yield progress.enter(test, IsolationCheck.begin(test.status()));
         }
         case TestStep.CheckIsolation() ->
@@ -218,11 +222,7 @@ public final class TestFailovers implements Capability {
                     .establish(test, site(test))
                     .orElseGet(() -> isolation.run(test, site(test))));
         case TestStep.StartMachines() ->
-            progress.enter(
-                test,
-                networks
-                    .altered(test, site(test))
-                    .orElseGet(() -> machines.start(test, site(test))));
+            progress.enter(test, networks.altered(test, site(test)).orElseGet(() -> start(test)));
         case TestStep.Verify() -> progress.enter(test, machines.verify(test, site(test)));
         case TestStep.Remove() -> remove(test);
         case TestStep.RemoveFinalizer() -> {
@@ -245,6 +245,17 @@ public final class TestFailovers implements Capability {
         case CONFLICT, UNREACHABLE, EXPIRED, WRONG_CLUSTER, OTHER -> throw failure;
       };
     }
+  }
+
+  /** A VM's state changes after it has got its pod, so each pod is checked against the quota. */
+  private TestFailoverStatus start(TestContext test) {
+    TestFailoverStatus next = machines.start(test, site(test));
+    return next.equals(test.status())
+        ? next
+        : quota
+            .violation(test)
+            .map(why -> TestFailoverPolicy.notBegun(next, why, test.now()))
+            .orElse(next);
   }
 
   /** Ends a test if an object cannot be created. A deletion that fails is repeated. */

@@ -37,6 +37,7 @@ final class TestSnapshots {
   private final TestDisks disks;
   private final TestPreparation preparation;
   private final NetworkPreparation networks;
+  private final TestQuota quota;
   private final TestQueue queue;
   private final TestProgress progress;
   private final Consumer<TestId> enqueue;
@@ -57,12 +58,14 @@ final class TestSnapshots {
       TestDisks disks,
       TestPreparation preparation,
       NetworkPreparation networks,
+      TestQuota quota,
       TestProgress progress,
       Consumer<TestId> enqueue) {
     this.store = store;
     this.disks = disks;
     this.preparation = preparation;
     this.networks = networks;
+    this.quota = quota;
     this.queue = new TestQueue(ports, store, views);
     this.progress = progress;
     this.enqueue = enqueue;
@@ -113,7 +116,7 @@ final class TestSnapshots {
   }
 
   private Optional<Instant> planAndTake(TestContext test) {
-    return switch (prepare(test)) {
+    return switch (withinQuota(test, prepare(test))) {
       case Result.Unavailable(String why) -> progress.abandon(test, why);
       case Result.Refused(String why) ->
           test.isEarlier() ? progress.abandon(test, why) : progress.refuse(test, why);
@@ -132,6 +135,12 @@ final class TestSnapshots {
   private static boolean isWithinTimeout(TestContext test, Map<TestId, Instant> waitingSince) {
     Instant since = waitingSince.computeIfAbsent(test.id(), _ -> test.now());
     return test.now().isBefore(since.plus(UNREACHABLE_TIMEOUT));
+  }
+
+  private Result withinQuota(TestContext test, Result prepared) {
+    return prepared instanceof Result.Ready(TestFailoverStatus next)
+        ? quota.refusal(test, next).<Result>map(Result.Unavailable::new).orElse(prepared)
+        : prepared;
   }
 
   private Result prepare(TestContext test) {

@@ -62,7 +62,7 @@ public record RemainingQuota(List<Bound> bounds, Optional<String> unknown) {
   }
 
   /** The VMs that come too late for the quota, if they start in this order. */
-  List<Obstacle> exceededBy(List<Demand> vms) {
+  public List<Obstacle> exceededBy(List<Demand> vms) {
     List<Obstacle> exceeded = new ArrayList<>();
     for (Bound bound : bounds) {
       long all = vms.stream().mapToLong(bound::takenBy).sum();

@@ -99,8 +99,8 @@ public final class TestVmBuilder {
   }
 
   /**
-   * Replaces a file of the node with an empty disk. The Pod Security level of the VM's namespace
-   * may forbid host paths, and it does not apply in the test's namespace.
+   * Replaces a file of the node with an empty disk. A policy may forbid host paths in the VM's
+   * namespace, and not select the test's.
    */
   private static void withoutHostFile(JsonNode volume) {
     if (volume instanceof ObjectNode disk && disk.has("hostDisk")) {
