@@ -91,12 +91,28 @@ rules:
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
     resourceNames: [ordered-by.siterecovery.trilio.io]
     verbs: [get]
-  # The LINSTOR controller, for test failovers. If spec.linstor of the ProtectionZone specifies a different service name or
-  # port, add it here.
+---
+# Access to one LINSTOR controller. Bind it with a RoleBinding in the controller's namespace, and only for a deployment whose
+# disks are there.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: siterecovery-linstor
+rules:
+  # If spec.linstor of the ProtectionZone specifies a different service name or port, add it here.
   - apiGroups: [""]
     resources: [services/proxy]
     resourceNames: ["linstor-controller:3370"]
     verbs: [get, create, update, delete]
+  # If the controller requires a client certificate: its address, and the certificate.
+  - apiGroups: [""]
+    resources: [services]
+    resourceNames: [linstor-controller]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [linstor-client-tls]
+    verbs: [get]
 ---
 # Create one of these for each deployment with a dedicated control plane. This one is for dr-prod.
 apiVersion: rbac.authorization.k8s.io/v1

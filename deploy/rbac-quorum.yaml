@@ -84,6 +84,15 @@ rules:
     resources: [services/proxy]
     resourceNames: ["linstor-controller:3370"]
     verbs: [get, create, update, delete]
+  # If the controller requires a client certificate: its address, and the certificate.
+  - apiGroups: [""]
+    resources: [services]
+    resourceNames: [linstor-controller]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [linstor-client-tls]
+    verbs: [get]
   # Leases show which operation has a group's lock.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

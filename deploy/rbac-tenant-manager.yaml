@@ -30,8 +30,12 @@ rules:
     resourceNames: ["linstor-controller:3370"]
     verbs: [get]
   - apiGroups: [""]
+    resources: [services]
+    resourceNames: [linstor-controller]
+    verbs: [get]
+  - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [linstor-credentials]
+    resourceNames: [linstor-credentials, linstor-client-tls]
     verbs: [get]
   # Limited to these names, to detect changes.
   - apiGroups: [""]

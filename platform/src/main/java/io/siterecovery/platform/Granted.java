@@ -3,6 +3,7 @@ package io.siterecovery.platform;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.siterecovery.common.LinstorAddress;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DnsRegistry;
 import io.siterecovery.model.DnsSuffixes;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     deployment
  * @param groups maximum number of groups; empty: no limit. The same holds for the other limits
  * @param platformSite whether one of its clusters may be the one that the platform itself runs on
+ * @param platformLinstor whether it may use the platform's LINSTOR controller
  * @param replaced the clusters that it has retired
  */
 public record Granted(
@@ -36,6 +38,7 @@ public record Granted(
     OptionalInt failoversAtOnce,
     OptionalInt eventBytesPerSecond,
     boolean platformSite,
+    boolean platformLinstor,
     ReplacedSites replaced,
     Hooks hooks,
     Network network,
@@ -99,6 +102,7 @@ public record Granted(
           ApiGroups.ALLOWED_CIDRS,
           ApiGroups.LIMITS,
           ApiGroups.PLATFORM_SITE,
+          ApiGroups.PLATFORM_LINSTOR,
           ApiGroups.REPLACED_SITES,
           ApiGroups.HOOK_CIDRS,
           ApiGroups.HOOK_IMAGE,
@@ -130,6 +134,7 @@ public record Granted(
         failoversAtOnce,
         eventBytesPerSecond,
         false,
+        true,
         ReplacedSites.NONE,
         Hooks.NONE,
         Network.NONE,
@@ -153,6 +158,7 @@ public record Granted(
         number(limits, "failoversAtOnce"),
         number(limits, "eventBytesPerSecond"),
         "true".equals(values.get(ApiGroups.PLATFORM_SITE)),
+        LinstorAddress.isGranted(values.get(ApiGroups.PLATFORM_LINSTOR)),
         ReplacedSites.read(values.get(ApiGroups.REPLACED_SITES)),
         new Hooks(
             hookRanges(values),

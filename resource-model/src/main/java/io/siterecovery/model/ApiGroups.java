@@ -31,6 +31,12 @@ public final class ApiGroups {
    */
   public static final String PLATFORM_SITE = PREFIX + "platform-site";
 
+  /**
+   * On such a namespace: {@code false} if the deployment may not use the platform's LINSTOR
+   * controller, which is the default of {@code spec.linstor}.
+   */
+  public static final String PLATFORM_LINSTOR = PREFIX + "platform-linstor";
+
   /** On such a namespace: the deployment's limits as JSON. */
   public static final String LIMITS = PREFIX + "limits";
 

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.LinstorAddress;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.platform.KubernetesApi;
@@ -8,7 +9,6 @@ import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceRequest;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +21,8 @@ public record LinstorProxy(KubernetesApi cluster, String namespace, String servi
   /** The Service that the ProtectionZone names, or the one of Piraeus on the quorum cluster. */
   public static LinstorProxy of(Ports ports) {
     LinstorService where = ports.tenant().zone().linstor();
-    String cluster = where == null ? null : where.cluster();
     return of(
-        switch (Objects.requireNonNullElse(cluster, "quorum")) {
+        switch (LinstorAddress.of(where).cluster()) {
           case "primary" -> ports.primary();
           case "dr" -> ports.dr();
           default -> ports.quorum();
@@ -32,11 +31,8 @@ public record LinstorProxy(KubernetesApi cluster, String namespace, String servi
   }
 
   public static LinstorProxy of(KubernetesApi cluster, @Nullable LinstorService where) {
-    return new LinstorProxy(
-        cluster,
-        Objects.requireNonNullElse(where == null ? null : where.namespace(), "piraeus-datastore"),
-        Objects.requireNonNullElse(
-            where == null ? null : where.service(), "linstor-controller:3370"));
+    LinstorAddress address = LinstorAddress.of(where);
+    return new LinstorProxy(cluster, address.namespace(), address.service());
   }
 
   public Future<ServiceAnswer> call(

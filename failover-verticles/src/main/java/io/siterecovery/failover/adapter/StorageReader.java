@@ -14,6 +14,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.linstor.LinstorRefusal;
+import io.siterecovery.platform.linstor.QuorumLinstor;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -246,7 +247,7 @@ public final class StorageReader {
           .map(Optional::of)
           .otherwise(
               failure -> {
-                if (hasNoEndpoints(failure)) {
+                if (QuorumLinstor.hasNoEndpoints(failure)) {
                   isLinstorDown = true;
                 } else {
                   unknown.add("%s could not be read: %s".formatted(what, why(failure)));
@@ -267,13 +268,6 @@ public final class StorageReader {
         && pvc.at("/spec/accessModes")
             .valueStream()
             .anyMatch(mode -> mode.asText().equals("ReadWriteMany"));
-  }
-
-  /** Only this proves that LINSTOR's controller is down, and not just unreachable from here. */
-  private static boolean hasNoEndpoints(Throwable failure) {
-    return failure instanceof KubernetesFailure refused
-        && refused.code() == 503
-        && refused.message().startsWith("no endpoints available");
   }
 
   private static String why(Throwable failure) {

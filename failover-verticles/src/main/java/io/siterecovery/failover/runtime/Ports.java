@@ -6,6 +6,7 @@ import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.Tenant;
 import io.siterecovery.platform.TenantContext;
+import io.siterecovery.platform.linstor.QuorumLinstor;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +27,7 @@ public record Ports(
     EventWriter writer,
     Clock clock,
     ServiceClient.Factory services,
+    Optional<QuorumLinstor.Network> quorumNetwork,
     Counters counters,
     Optional<Resolver> resolver,
     AtomicLong eventCount) {
@@ -48,6 +50,7 @@ public record Ports(
         writer,
         clock,
         ServiceClient.Factory.NONE,
+        Optional.empty(),
         Counters.NONE,
         Optional.empty(),
         new AtomicLong());
@@ -63,6 +66,7 @@ public record Ports(
         context.writer(),
         context.clock(),
         context.services(),
+        Optional.of(QuorumLinstor.Network.of(context.vertx())),
         counters,
         context
             .tenant()

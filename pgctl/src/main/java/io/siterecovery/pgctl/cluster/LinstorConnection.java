@@ -2,6 +2,7 @@ package io.siterecovery.pgctl.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.client.Config;
+import io.siterecovery.common.LinstorAddress;
 import io.siterecovery.model.ResourceKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,10 +26,48 @@ public record LinstorConnection(ApiServer api, String base) {
     this(new ApiServer("LINSTOR", access, TIMEOUT), base);
   }
 
-  /** Calls the controller's Service through the proxy of an API server. */
-  public static LinstorConnection through(ApiServer cluster, String namespace, String service) {
-    return new LinstorConnection(
-        cluster.access(), ApiServer.path(ResourceKind.SERVICE, namespace, service) + "/proxy/v1");
+  /**
+   * Calls the controller's Service. The API server's proxy cannot present a client certificate, so
+   * a Service that has the TLS port is called through a forwarded port.
+   */
+  public static LinstorConnection through(ApiServer cluster, LinstorAddress where) {
+    String namespace = where.namespace();
+    if (!where.isOfPiraeus() || !hasTlsPort(cluster, namespace)) {
+      return new LinstorConnection(
+          cluster.access(),
+          ApiServer.path(ResourceKind.SERVICE, namespace, where.service()) + "/proxy/v1");
+    }
+    JsonNode secret =
+        cluster
+            .find(ApiServer.path(ResourceKind.SECRET, namespace, LinstorAddress.TLS_SECRET))
+            .filter(found -> value(found, "tls.key") != null)
+            .orElseThrow(() -> Failure.configuration(where.noCertificate()));
+    Config access =
+        PortForward.toService(cluster, namespace, LinstorAddress.NAME, LinstorAddress.TLS_PORT);
+    useCertificates(access, secret);
+    return new LinstorConnection(access, "/v1");
+  }
+
+  private static boolean hasTlsPort(ApiServer cluster, String namespace) {
+    try {
+      return cluster
+          .get(ApiServer.path(ResourceKind.SERVICE, namespace, LinstorAddress.NAME))
+          .at("/spec/ports")
+          .valueStream()
+          .anyMatch(port -> port.path("name").asText().equals(LinstorAddress.TLS_PORT));
+    } catch (Failure e) {
+      // Without TLS, a user needs no permission but services/proxy.
+      if (e.kind() == Failure.Kind.FORBIDDEN || e.kind() == Failure.Kind.NOT_FOUND) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private static void useCertificates(Config access, JsonNode secret) {
+    access.setCaCertData(value(secret, "ca.crt"));
+    access.setClientCertData(value(secret, "tls.crt"));
+    access.setClientKeyData(value(secret, "tls.key"));
   }
 
   /**
@@ -45,9 +84,7 @@ public record LinstorConnection(ApiServer api, String base) {
                         "spec.linstor.url in the ProtectionZone " + Addresses.RULE))
             .toString());
     if (secret.isPresent()) {
-      access.setCaCertData(value(secret.get(), "ca.crt"));
-      access.setClientCertData(value(secret.get(), "tls.crt"));
-      access.setClientKeyData(value(secret.get(), "tls.key"));
+      useCertificates(access, secret.get());
       access.setOauthToken(value(secret.get(), "token"));
       boolean isForUrl =
           String.valueOf(value(secret.get(), "url"))

@@ -76,7 +76,7 @@ public final class LinstorSecret {
   }
 
   /** Files that become Secrets usually end with a line break. */
-  private static String value(JsonNode secret, String key) {
+  static String value(JsonNode secret, String key) {
     byte[] bytes = Base64.getMimeDecoder().decode(secret.path("data").path(key).asText());
     return new String(bytes, StandardCharsets.UTF_8).strip();
   }

@@ -130,6 +130,10 @@ public final class LinstorRest implements ProxiedService {
     drbd.setController(true);
   }
 
+  boolean isRunning() {
+    return drbd.hasController();
+  }
+
   /** Loses a resource, as the restore of an old database does. DRBD keeps running it. */
   public void forget(String resource) {
     forgotten.add(resource);

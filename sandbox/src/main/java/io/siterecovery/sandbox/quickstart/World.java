@@ -10,6 +10,7 @@ import io.siterecovery.sandbox.players.DrbdHosts;
 import io.siterecovery.sandbox.players.DrbdOperator;
 import io.siterecovery.sandbox.players.DrbdWorld;
 import io.siterecovery.sandbox.players.LinstorRest;
+import io.siterecovery.sandbox.players.PiraeusController;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -34,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class World {
 
   private static final Duration SNAPSHOT = Duration.ofMillis(300);
-  private static final String LINSTOR =
-      "api/v1/namespaces/piraeus-datastore/services/linstor-controller:3370/proxy";
 
   /** Shorter than on real nodes, whose other site needs minutes to boot. */
   private static final Duration NOT_READY_LIMIT = Duration.ofSeconds(15);
@@ -260,7 +259,12 @@ final class World {
     LinstorRest controller = new LinstorRest(drbd, SNAPSHOT);
     linstor = controller;
     if (clusters instanceof EmbeddedClusters embedded) {
-      embedded.server(Role.QUORUM).serve(LINSTOR, controller);
+      cleanup.hold(
+          new PiraeusController(
+              controller,
+              embedded.server(Role.QUORUM),
+              api(Role.QUORUM).cluster(),
+              "piraeus-datastore"));
     }
   }
 

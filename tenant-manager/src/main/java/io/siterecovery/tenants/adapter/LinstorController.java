@@ -4,6 +4,9 @@ import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.siterecovery.common.LinstorAddress;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ProtectionZoneSpec.LinstorService;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.SecretText;
 import io.siterecovery.platform.AddressRules;
@@ -17,6 +20,7 @@ import io.siterecovery.platform.kubernetes.kubeconfig.KubeconfigReader;
 import io.siterecovery.platform.linstor.LinstorRefusal;
 import io.siterecovery.platform.linstor.LinstorSecret;
 import io.siterecovery.platform.linstor.LinstorUrl;
+import io.siterecovery.platform.linstor.QuorumLinstor;
 import io.siterecovery.tenants.core.Manifests;
 import io.siterecovery.tenants.core.SiteRole;
 import java.time.Duration;
@@ -43,10 +47,13 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
   public List<JsonNode> nodes(
       String deployment, JsonNode where, Function<SiteRole, Optional<SecretText>> kubeconfigs) {
     try {
+      if (isDenied(deployment, where)) {
+        return List.of();
+      }
       Optional<ServiceAnswer> response =
           where.hasNonNull("url")
               ? Optional.of(atUrl(deployment, where.path("url").asText()))
-              : proxied(where, kubeconfigs);
+              : atService(address(where), kubeconfigs);
       return response
           .filter(one -> one.isSuccess() && one.body().isArray())
           .map(one -> one.body().valueStream().toList())
@@ -54,6 +61,20 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
     } catch (KubernetesFailure | LinstorRefusal | Kubeconfig.Refused | AddressRules.Forbidden e) {
       return List.of();
     }
+  }
+
+  /**
+   * Whether {@code spec.linstor} names the platform's controller, and the tenant policy forbids it.
+   */
+  private boolean isDenied(String deployment, JsonNode where) {
+    return !where.hasNonNull("url")
+        && address(where).isOfPlatform()
+        && quorum
+            .get(ResourceKind.NAMESPACE, "", Manifests.namespaceOf(deployment))
+            .map(
+                namespace -> namespace.at("/metadata/annotations").path(ApiGroups.PLATFORM_LINSTOR))
+            .filter(value -> LinstorAddress.isGranted(value.textValue()))
+            .isEmpty();
   }
 
   private ServiceAnswer atUrl(String deployment, String url) {
@@ -66,19 +87,13 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
     }
   }
 
-  private Optional<ServiceAnswer> proxied(
-      JsonNode where, Function<SiteRole, Optional<SecretText>> kubeconfigs)
+  private Optional<ServiceAnswer> atService(
+      LinstorAddress where, Function<SiteRole, Optional<SecretText>> kubeconfigs)
       throws Kubeconfig.Refused {
     ServiceRequest request =
-        new ServiceRequest(
-            where.path("namespace").asText("piraeus-datastore"),
-            where.path("service").asText("linstor-controller:3370"),
-            "GET",
-            NODES,
-            null,
-            TIMEOUT);
+        new ServiceRequest(where.namespace(), where.service(), "GET", NODES, null, TIMEOUT);
     for (SiteRole role : SiteRole.values()) {
-      if (role.value().equals(where.path("cluster").asText())) {
+      if (role.value().equals(where.cluster())) {
         Optional<SecretText> text = kubeconfigs.apply(role);
         if (text.isEmpty()) {
           return Optional.empty();
@@ -89,6 +104,22 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
         }
       }
     }
-    return Optional.of(await(quorum.cluster().callService(request)));
+    if (!where.isOfPiraeus()) {
+      return Optional.of(await(quorum.cluster().callService(request)));
+    }
+    try (ServiceClient client =
+        new QuorumLinstor(quorum.cluster(), where, QuorumLinstor.Network.of(inspection.vertx()))) {
+      return Optional.of(await(client.call("GET", NODES, null, TIMEOUT)));
+    }
+  }
+
+  private static LinstorAddress address(JsonNode where) {
+    return LinstorAddress.of(
+        new LinstorService(
+            where.path("cluster").textValue(),
+            where.path("namespace").textValue(),
+            where.path("service").textValue(),
+            null,
+            null));
   }
 }

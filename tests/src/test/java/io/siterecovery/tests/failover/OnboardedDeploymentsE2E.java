@@ -213,6 +213,14 @@ class OnboardedDeploymentsE2E {
     in.quorum.apply(
         Files.readString(Path.of("..", "deploy", "rbac-dedicated.yaml"))
             .replace("dr-prod", "dr-staging"));
+    in.quorum.apply(
+        """
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: RoleBinding
+        metadata: {name: dr-staging, namespace: piraeus-datastore}
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: siterecovery-linstor}
+        subjects: [{kind: ServiceAccount, name: siterecovery-control-plane, namespace: dr-staging}]
+        """);
     ServiceProcess own = in.world.controlPlaneOf("staging", ownCredentials("staging"));
     isolation("staging", "dedicated");
     await().atMost(TIMEOUT).until(() -> runs(own).equals(List.of("staging")));

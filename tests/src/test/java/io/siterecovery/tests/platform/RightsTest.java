@@ -133,7 +133,8 @@ class RightsTest {
         .map(rule -> words(rule, "resourceNames") + " " + words(rule, "verbs"))
         .containsExactly(
             "[primary-kubeconfig, dr-kubeconfig] [get, list, watch]",
-            "[linstor-credentials] [get]");
+            "[linstor-credentials] [get]",
+            "[linstor-client-tls] [get]");
   }
 
   private static Set<String> verbs(String file, ResourceKind kind) throws Exception {

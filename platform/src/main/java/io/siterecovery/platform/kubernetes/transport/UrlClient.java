@@ -51,13 +51,26 @@ public final class UrlClient implements ServiceClient {
   private final HttpClientAgent client;
 
   public UrlClient(Vertx vertx, Endpoint endpoint, AddressRules rules) {
+    this(vertx, endpoint, endpoint.url().getHost(), rules);
+  }
+
+  /**
+   * A client for a Service of the platform, to which no tenant's rules apply.
+   *
+   * @param address is connected to; the URL's host is the name in the server's certificate
+   */
+  public UrlClient(Vertx vertx, Endpoint endpoint, String address) {
+    this(vertx, endpoint, address, null);
+  }
+
+  private UrlClient(Vertx vertx, Endpoint endpoint, String address, @Nullable AddressRules rules) {
     boolean tls = endpoint.url().getScheme().equals("https");
     this.vertx = vertx;
     this.loop = ((VertxInternal) vertx).createEventLoopContext();
     this.host = endpoint.url().getHost();
     this.port = endpoint.url().getPort() >= 0 ? endpoint.url().getPort() : tls ? 443 : 80;
     this.token = endpoint.credential() == null ? null : endpoint.credential().bearer();
-    this.addresses = new ServerAddresses(host, port, rules);
+    this.addresses = new ServerAddresses(address, port, rules);
     HttpClientOptions options =
         new HttpClientOptions()
             .setConnectTimeout((int) CONNECT_TIMEOUT.toMillis())
