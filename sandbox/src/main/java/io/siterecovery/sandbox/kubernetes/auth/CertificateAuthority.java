@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
@@ -20,6 +22,8 @@ import javax.security.auth.x500.X500Principal;
 public final class CertificateAuthority {
   private static final Duration VALIDITY = Duration.ofDays(365);
   private static final Duration SKEW = Duration.ofHours(1);
+  private static final String SUBJECT_KEY_ID = "2.5.29.14";
+  private static final String AUTHORITY_KEY_ID = "2.5.29.35";
 
   /** A certificate with its private key, both as PEM text. */
   public record Credential(String certificatePem, String keyPem) {
@@ -28,6 +32,9 @@ public final class CertificateAuthority {
       return "Credential[redacted]";
     }
   }
+
+  /** Real clusters' certificates name their issuer's key, and Python 3.13 insists on it. */
+  private final String keyId = UUID.randomUUID().toString().replace("-", "");
 
   private final boolean rsa;
   private final X509Bundle authority;
@@ -40,6 +47,7 @@ public final class CertificateAuthority {
             () ->
                 template("CN=" + Rdn.escapeValue(clusterName + "-ca"))
                     .setIsCertificateAuthority(true)
+                    .addExtensionOctetString(SUBJECT_KEY_ID, false, der("0410" + keyId))
                     .setKeyUsage(
                         true,
                         CertificateBuilder.KeyUsage.keyCertSign,
@@ -152,8 +160,13 @@ public final class CertificateAuthority {
     CertificateBuilder builder = new CertificateBuilder();
     return (rsa ? builder.rsa2048() : builder.ecp256())
         .subject(subject)
+        .addExtensionOctetString(AUTHORITY_KEY_ID, false, der("30128010" + keyId))
         .notBefore(now.minus(SKEW))
         .notAfter(now.plus(VALIDITY));
+  }
+
+  private static byte[] der(String hex) {
+    return HexFormat.of().parseHex(hex);
   }
 
   private static Credential credential(X509Bundle bundle) {
