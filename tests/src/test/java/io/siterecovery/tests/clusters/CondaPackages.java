@@ -34,9 +34,23 @@ public final class CondaPackages {
    *
    * @param packages each as {@code name=version}
    */
-  public static synchronized Path install(String... packages)
+  public static Path install(String... packages)
       throws Unavailable, IOException, InterruptedException {
-    String name = String.join("_", packages).replace('=', '-');
+    return install(List.of(packages), List.of());
+  }
+
+  /** The same for programs from PyPI, with a Python of their own. */
+  public static Path python(String version, String... requirements)
+      throws Unavailable, IOException, InterruptedException {
+    return install(List.of("python=" + version, "pip"), List.of(requirements));
+  }
+
+  private static synchronized Path install(List<String> packages, List<String> requirements)
+      throws Unavailable, IOException, InterruptedException {
+    // A script cannot name an interpreter with a long path.
+    String name =
+        String.join("_", requirements.isEmpty() ? packages : requirements.subList(0, 1))
+            .replace('=', '-');
     Path prefix = Files.createDirectories(CACHE).resolve(name);
     Path complete = prefix.resolve("complete");
     // Tests run in two processes, which may need the same packages at once.
@@ -47,22 +61,28 @@ public final class CondaPackages {
                 StandardOpenOption.WRITE);
         FileLock _ = file.lock()) {
       if (!Files.exists(complete)) {
-        create(prefix, List.of(packages), CACHE.resolve(name + ".log"));
+        Path log = CACHE.resolve(name + ".log");
+        String create = "micromamba create --yes --override-channels --channel conda-forge";
+        run(List.of((create + " --prefix").split(" ")), prefix, packages, log);
+        if (!requirements.isEmpty()) {
+          List<String> pip =
+              List.of(prefix.resolve("bin/pip").toString(), "install", "--no-compile", "--prefix");
+          run(pip, prefix, requirements, log);
+        }
         Files.createFile(complete);
       }
     }
     return prefix.resolve("bin");
   }
 
-  private static void create(Path prefix, List<String> packages, Path log)
+  private static void run(List<String> program, Path prefix, List<String> packages, Path log)
       throws Unavailable, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("micromamba", "create", "--yes"));
-    command.addAll(List.of("--override-channels", "--channel", "conda-forge"));
-    command.addAll(List.of("--prefix", prefix.toString()));
+    List<String> command = new ArrayList<>(program);
+    command.add(prefix.toString());
     command.addAll(packages);
-    Process micromamba;
+    Process installer;
     try {
-      micromamba =
+      installer =
           new ProcessBuilder(command)
               .redirectErrorStream(true)
               .redirectOutput(log.toFile())
@@ -70,11 +90,11 @@ public final class CondaPackages {
     } catch (IOException e) {
       throw new Unavailable("micromamba is needed on the PATH to install " + packages);
     }
-    if (!micromamba.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
-      micromamba.destroyForcibly().waitFor();
+    if (!installer.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+      installer.destroyForcibly().waitFor();
     }
-    if (micromamba.exitValue() != 0) {
-      String problem = "micromamba did not install " + packages + ": see " + log;
+    if (installer.exitValue() != 0) {
+      String problem = program.getFirst() + " did not install " + packages + ": see " + log;
       if (Boolean.getBoolean("tools.required")) {
         throw new AssertionError(problem);
       }

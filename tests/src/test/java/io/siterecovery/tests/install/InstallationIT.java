@@ -115,7 +115,7 @@ class InstallationIT {
     List<Long> before = in.writesOfTheUser();
     in.quorum.type(check);
     assertThat(in.writesOfTheUser()).isEqualTo(before);
-    in.quorum.type(playbook() + SETTINGS);
+    in.quorum.type(Ansible.newest(playbook()) + SETTINGS);
     assertThat(in.quorum.type(check)).contains("changed=0");
 
     protect();

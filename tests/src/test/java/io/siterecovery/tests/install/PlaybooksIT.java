@@ -109,7 +109,7 @@ class PlaybooksIT {
         home.resolve(".kube/config-off"),
         Files.readString(home.resolve(".kube/config-cluster2"))
             .replaceAll("https://\\S+", "https://127.0.0.1:" + closedPort()));
-    assertThat(run(2, List.of("bash", "-c", typed)))
+    assertThat(run(2, List.of("bash", "-c", Ansible.newest(typed))))
         .contains("qourum_cluster is not a known setting: see ansible/settings.yml")
         .contains("off is unreachable with kubeconfig")
         .contains(
@@ -117,6 +117,7 @@ class PlaybooksIT {
                 + " drbd-agent, and the chart would revoke them")
         .contains("as release other in namespace elsewhere. Upgrade that release")
         .contains("Nothing was changed.")
+        .doesNotContain("kubernetes.core is missing")
         .contains("KubeVirt is not installed on cluster1")
         .contains("cluster1 has no storage class with provisioner linstor.csi.linbit.com")
         .contains("The LINSTOR satellites on cluster1 do not tolerate the taint")
@@ -202,7 +203,7 @@ class PlaybooksIT {
             .getFirst();
     Files.copy(home.resolve(".kube/config-cluster3"), home.resolve(".kube/config-quorum"));
     HelmCli helm = HelmCli.of(HelmCli.Release.HELM_3, home, "");
-    assertThat(helm.type(printed)).contains("changed=0");
+    assertThat(helm.type(Ansible.newest(printed))).contains("changed=0");
     String site = printed.replace("=quorum", "=cluster1");
     assertThat(helm.type(site + " -e deployment_model=drbd-operator")).contains("changed=0");
   }
@@ -242,7 +243,10 @@ class PlaybooksIT {
         PrintedCommands.of("docs/install/install.md")
             .startingWith("ansible-playbook site-recovery-infra.yml")
             .getFirst();
-    if (quorum.name().equals("cluster5")) {
+    // Each Ansible installs one pair of sites.
+    if (quorum.name().equals("cluster3")) {
+      printed = Ansible.newest(printed);
+    } else {
       printed =
           printed
               .replace("primary_cluster=cluster1", "primary_cluster=cluster4")
