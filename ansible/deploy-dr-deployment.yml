@@ -52,6 +52,9 @@
     - name: Stop if a check failed
       ansible.builtin.include_tasks: tasks/stop-on-findings.yml
 
+    - name: Repair network policies
+      ansible.builtin.include_tasks: tasks/linstor-policy.yml
+
     - name: Install the control plane
       ansible.builtin.include_tasks: tasks/quorum.yml
       when: target_role == 'quorum'

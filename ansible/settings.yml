@@ -21,9 +21,9 @@ linstor_pool: {}
 linstor_allowed_cidrs: []
 # HOST:PORT at which the sites reach the LINSTOR controller. If empty, the address of its load balancer.
 linstor_endpoint: ""
-# Set to false to let pods connect to LINSTOR's ports 3366 and 3370, which have no login.
+# Set to false to let pods read the metrics of a new LINSTOR controller on its port 3370, which has no login.
 linstor_block_ports: true
-# On OpenShift: the Driver Toolkit image for each cluster that runs DRBD, by cluster name. See docs/install/openshift.md.
+# On OpenShift: the Driver Toolkit image for each cluster that runs DRBD, by cluster name, with either model. See docs/install/openshift.md.
 linstor_driver_toolkit: {}
 
 # The deployment to create and the namespaces it protects. If the list is empty, it covers all namespaces at both sites.

@@ -32,8 +32,8 @@
         say: '\1_cluster is missing: add -e \1_cluster=NAME and save its kubeconfig as ~/.kube/config-NAME'
         third: '\1. LINSTOR requires a third cluster in addition to the two sites. It runs no VMs, so a single node is enough'
         unnamed: "{{ clusters | selectattr('name', 'equalto', '') | map(attribute='role') | list }}"
-        roles: "{{ unnamed | difference(['quorum'] if two_clusters else []) }}"
-        missing: "{{ roles | map('regex_replace', '^(.*)$', say) | map('regex_replace', '^(quorum.*)$', third) | list }}"
+        required: "{{ unnamed | difference(['quorum'] if two_clusters else []) }}"
+        missing: "{{ required | map('regex_replace', '^(.*)$', say) | map('regex_replace', '^(quorum.*)$', third) | list }}"
 
     - name: Inspect the clusters
       ansible.builtin.include_tasks: tasks/inspect.yml
@@ -53,6 +53,9 @@
 
     - name: Stop if a check failed
       ansible.builtin.include_tasks: tasks/stop-on-findings.yml
+
+    - name: Repair network policies
+      ansible.builtin.include_tasks: tasks/linstor-policy.yml
 
     - name: Install LINSTOR
       ansible.builtin.include_tasks: tasks/linstor-install.yml

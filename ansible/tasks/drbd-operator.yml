@@ -57,6 +57,7 @@
         chart_ref: "{{ playbook_dir }}/../helm/drbd-operator"
         release_namespace: "{{ namespaces[site.role] }}"
         # Helm resets any value that an upgrade does not pass again.
-        release_values: "{{ kept | combine(image_values, drbd_operator_values, recursive=true) }}"
+        release_values: "{{ kept | combine(image_values, headers, drbd_operator_values, recursive=true) }}"
       vars:
         kept: "{{ operator_release.status['values'] | default({}, true) }}"
+        headers: "{{ {'drbdModule': {'driverToolkit': linstor_driver_toolkit[site.name]}} if site.name in linstor_driver_toolkit else {} }}"

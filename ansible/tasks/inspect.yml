@@ -1,5 +1,5 @@
 ---
-# Checks one cluster without changing it. In: cluster, cluster_role. Out: findings, kubeconfigs, reachable, storage.
+# Checks one cluster without changing it. In: cluster, cluster_role. Out: findings, kubeconfigs, reachable, crds, storage.
 - name: "Locate the kubeconfig: {{ cluster }}"
   ansible.builtin.set_fact:
     kubeconfigs: "{{ kubeconfigs | default({}) | combine({cluster_role: path}) }}"
@@ -27,10 +27,11 @@
   block:
     - name: "Report an unsupported Kubernetes version: {{ cluster }}"
       ansible.builtin.set_fact:
-        findings: "{{ findings + [cluster ~ ' runs Kubernetes 1.' ~ minor ~ '; Site Recovery requires 1.28 or later'] }}"
+        findings: "{{ findings + [cluster ~ ' runs Kubernetes 1.' ~ minor ~ '; Site Recovery requires 1.' ~ needed ~ ' or later there'] }}"
       vars:
         minor: "{{ (version.stdout | from_json).minor | regex_replace('[^0-9].*', '') }}"
-      when: minor | int < 28
+        needed: "{{ 30 if cluster_role == 'quorum' else 28 }}"
+      when: minor | int < needed | int
 
     # The charts would revoke these accounts' permissions, which would break a running deployment.
     - name: "List ClusterRoleBindings: {{ cluster }}"
@@ -91,6 +92,7 @@
     - name: "Record that the cluster is reachable: {{ cluster }}"
       ansible.builtin.set_fact:
         reachable: "{{ reachable | default([]) + [cluster_role] }}"
+        crds: "{{ crds | default({}) | combine({cluster_role: kinds.stdout}) }}"
 
     - name: "Check OpenShift's monitoring: {{ cluster }}"
       ansible.builtin.include_tasks: openshift-monitoring.yml

@@ -1,10 +1,10 @@
 ---
 # Creates the missing objects of manifests in deploy/linstor, in their order. It never changes an object that exists.
-# In: target, files, edits (by object name), kubeconfigs, and optionally words (a text and its replacement).
+# In: target, files, kubeconfigs, and optionally edits (by object name) and words (a text and its replacement). Out: created.
 - name: "Create the missing LINSTOR objects: {{ target.name }}"
   ansible.builtin.command:
     argv: [kubectl, "--kubeconfig={{ kubeconfigs[target.role] }}", create, --filename=-]
-    stdin: "{{ item | combine(edits[item.metadata.name] | default({}), mark, recursive=true) | to_json }}"
+    stdin: "{{ item | combine((edits | default({}))[item.metadata.name] | default({}), mark, recursive=true) | to_json }}"
   vars:
     mark: {metadata: {annotations: {siterecovery.trilio.io/linstor-layout: "{{ linstor_layout }}"}}}
     paths: "{{ [playbook_dir ~ '/../deploy/linstor/'] | product(files) | map('join') | list }}"

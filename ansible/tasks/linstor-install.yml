@@ -38,87 +38,24 @@
   loop_control: {loop_var: target, label: "{{ target.name }}"}
   vars:
     files: [openshift.yaml]
-    edits: {}
     words: {"image: driver-toolkit": "image: {{ linstor_driver_toolkit[target.name] }}"}
 
-# Only for a new LINSTOR: workloads may have come to depend on the ports of an existing one.
-- name: Keep pods away from LINSTOR's ports
-  ansible.builtin.include_tasks: linstor-create.yml
-  loop: "{{ surveys | selectattr('policy_file') | rejectattr('layouts') | list if linstor_block_ports | bool else [] }}"
-  loop_control: {loop_var: target, label: "{{ target.name }}"}
-  vars:
-    files: ["{{ target.policy_file }}"]
-    edits: {}
-    words: {"site-recovery, kube-system": "{{ platform_namespace }}, kube-system"}
-
-- name: Warn where LINSTOR's ports stay open
+# Turning TLS on restarts LINSTOR and needs other ports in the firewalls, so that is left to the administrator.
+- name: Warn that LINSTOR has no login
   ansible.builtin.set_fact:
     notices: "{{ notices | default([]) + [say] }}"
   vars:
-    unguarded: "{{ surveys | rejectattr('policy_file') | map(attribute='name') | list }}"
-    say: >-
-      WARNING: Pods on {{ unguarded | join(', ') }} can delete volumes through LINSTOR's ports 3366 and 3370, because the network
-      plugin has no cluster-wide policies that this playbook knows. Block the ports or set up TLS; see docs/install/linstor.md
-  when: linstor_block_ports | bool and unguarded | length > 0
+    say: "WARNING: Anyone who reaches LINSTOR's ports 3366 and 3370 can delete volumes. Turn on TLS; see docs/guides/linstor-certificates.md"
+  when: surveys | selectattr('plain') | length > 0
 
-- name: Create the LINSTOR controller
-  ansible.builtin.include_tasks: linstor-create.yml
-  vars:
-    target: "{{ clusters[0] }}"
-    files: ["{{ linstor_layout }}/quorum.yaml", controller-service.yaml]
-    edits:
-      linstor-controller-external: {spec: {loadBalancerSourceRanges: "{{ linstor_allowed_cidrs }}"}}
+- name: Create the controller and the satellites
+  ansible.builtin.include_tasks: linstor-cluster.yml
+  when: surveys | selectattr('plain') | length == 0
 
-- name: Wait for the controller's load balancer
-  ansible.builtin.command:
-    argv:
-      - kubectl
-      - --kubeconfig={{ kubeconfigs.quorum }}
-      - --namespace=piraeus-datastore
-      - get
-      - service/linstor-controller-external
-      - --output=jsonpath={.status.loadBalancer.ingress[0].hostname} {.status.loadBalancer.ingress[0].ip}
-  register: balancer
-  until: balancer.stdout | trim | length > 0
-  retries: "{{ (wait_seconds | int / 5) | int }}"
-  delay: 5
-  changed_when: false
-  ignore_errors: true
-  when: not linstor_endpoint and not ansible_check_mode
-
-- name: Fail if the controller has no address
-  ansible.builtin.fail:
-    msg: >-
-      Service piraeus-datastore/linstor-controller-external on {{ quorum_cluster }} has no load balancer address after
-      {{ wait_seconds }} s. Run this playbook again with -e linstor_endpoint=HOST:PORT, an address at which the sites reach that Service
-  when: balancer is not skipped and balancer.stdout | trim | length == 0
-
-- name: Create the satellites, storage pools and storage class
-  ansible.builtin.include_tasks: linstor-create.yml
-  loop: "{{ clusters[1:] }}"
+- name: Create the storage and snapshot classes
+  ansible.builtin.include_tasks: linstor-classes.yml
+  loop: "{{ surveys | rejectattr('role', 'equalto', 'quorum') | list }}"
   loop_control: {loop_var: target, label: "{{ target.name }}"}
-  vars:
-    files: ["{{ target.role }}.yaml", site.yaml, "{{ linstor_layout }}/storage-class.yaml"]
-    host: "{{ balancer.stdout | default('pending') | split | first | regex_replace('^(.*:.*)$', '[\\1]') }}"
-    edits:
-      linstorcluster: {spec: {externalController: {url: "http://{{ linstor_endpoint or host ~ ':3370' }}"}}}
-      storage-pool: {spec: {storagePools: ["{{ linstor_pool | combine({'name': 'vms'}) }}"]}}
-
-- name: Create the snapshot class
-  ansible.builtin.include_tasks: linstor-create.yml
-  loop: "{{ surveys | rejectattr('role', 'equalto', 'quorum') | selectattr('has_snapshots') | list }}"
-  loop_control: {loop_var: target, label: "{{ target.name }}"}
-  vars:
-    files: [snapshot-class.yaml]
-    edits: {}
-
-- name: Warn if a site cannot take snapshots
-  ansible.builtin.debug:
-    msg: >-
-      WARNING: {{ item.name }} has no CSI snapshot controller, so snapshots of its VMs save no disks. Install it, and run
-      this playbook again (see docs/guides/restore.md)
-  loop: "{{ surveys | rejectattr('role', 'equalto', 'quorum') | rejectattr('has_snapshots') | list }}"
-  loop_control: {label: "{{ item.name }}"}
 
 - name: Wait until all clusters reach the controller
   ansible.builtin.command:
@@ -143,3 +80,9 @@
       kubectl --kubeconfig {{ kubeconfigs[item.item.role] }} describe linstorcluster. Then run this playbook again
   loop: "{{ available.results | rejectattr('rc', 'undefined') | rejectattr('rc', 'equalto', 0) | list }}"
   loop_control: {label: "{{ item.item.name }}"}
+
+- name: Wait for the satellites and their storage pools
+  ansible.builtin.include_tasks: linstor-satellites.yml
+  loop: "{{ clusters if linstor_layout == 'tie-breaker' else clusters[1:] }}"
+  loop_control: {loop_var: target, label: "{{ target.name }}"}
+  when: not ansible_check_mode

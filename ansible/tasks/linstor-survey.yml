@@ -19,9 +19,9 @@
     objects: "{{ (listed.stdout | from_json)['items'] }}"
     found: "{{ objects | selectattr('kind', 'equalto', 'LinstorCluster') | list }}"
     # Only a LinstorCluster that this playbook created has the annotation.
-    layouts: >-
-      {{ found | map(attribute='metadata.annotations', default={}) | map('dict2items') | flatten
-      | selectattr('key', 'equalto', 'siterecovery.trilio.io/linstor-layout') | map(attribute='value') | list }}
+    ours: "{{ found | map(attribute='metadata.annotations', default={}) | select('contains', 'siterecovery.trilio.io/linstor-layout') | length > 0 }}"
+    patches: "{{ found | map(attribute='spec.patches', default=[]) | flatten }}"
+    removals: "{{ patches | selectattr('patch', 'search', '[$]patch: delete') | map(attribute='target.kind', default='') | list }}"
     all_classes: "{{ objects | selectattr('kind', 'equalto', 'StorageClass') | list }}"
     our_classes: "{{ all_classes | selectattr('provisioner', 'equalto', 'linstor.csi.linbit.com') | list }}"
     drivers: "{{ objects | selectattr('kind', 'equalto', 'CSIDriver') | map(attribute='metadata.name') | list }}"
@@ -35,8 +35,9 @@
       has_piraeus: "{{ '/linstorclusters.piraeus.io' in kinds.stdout }}"
       has_snapshots: "{{ '/volumesnapshotclasses.snapshot.storage.k8s.io' in kinds.stdout }}"
       is_openshift: "{{ '/clusterversions.config.openshift.io' in kinds.stdout }}"
-      policy_file: >-
-        {{ 'block-ports.yaml' if '/adminnetworkpolicies.policy.networking.k8s.io' in kinds.stdout
-        else 'block-ports-cilium.yaml' if '/ciliumclusterwidenetworkpolicies.cilium.io' in kinds.stdout else '' }}
-      layouts: "{{ layouts }}"
-      foreign: "{{ layouts | length == 0 and (found | length > 0 or our_classes | length > 0 or 'linstor.csi.linbit.com' in drivers) }}"
+      has_group_snapshots: "{{ '/volumegroupsnapshotclasses.groupsnapshot.storage.k8s.io' in kinds.stdout }}"
+      configured: "{{ ours }}"
+      plain: "{{ ours and found | selectattr('spec.apiTLS', 'defined') | length == 0 }}"
+      # Only for the quorum cluster. An administrator may have changed it since the installation.
+      layout: "{{ 'two-sites' if 'LinstorSatellite' in removals else 'tie-breaker' }}"
+      foreign: "{{ not ours and (found | length > 0 or our_classes | length > 0 or 'linstor.csi.linbit.com' in drivers) }}"

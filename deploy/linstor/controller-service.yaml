@@ -1,6 +1,4 @@
 # For the quorum cluster: lets both sites reach the LINSTOR controller. Piraeus' own Service has only a cluster IP.
-# The API has no login, so anyone who can reach it can delete volumes. That includes pods and VM guests, whose traffic
-# usually leaves with a node's address. Block its node port in the firewall too, or set spec.apiTLS of the LinstorClusters.
 apiVersion: v1
 kind: Service
 metadata:
@@ -13,4 +11,4 @@ spec:
   selector:
     app.kubernetes.io/component: linstor-controller
   ports:
-    - {name: api, port: 3370}
+    - {name: secure-api, port: 3371}

@@ -5,8 +5,9 @@ kind: LinstorSatelliteConfiguration
 metadata:
   name: host-network
 spec:
+  # Without it, a satellite obeys anyone who connects, such as a pod or a VM's guest. make-certificates creates the Secrets.
+  internalTLS: {secretName: linstor-satellite-internal-tls}
   # The controller and the other clusters' nodes cannot reach this cluster's pod network.
-  # Port 3366 has no login, and pods and VM guests can reach it. Apply block-ports.yaml, or set spec.internalTLS.
   podTemplate:
     spec:
       hostNetwork: true
@@ -32,9 +33,13 @@ metadata:
   name: linstorcluster
 # If you add spec.properties, use the same list on all three clusters. Each operator deletes those that only the others set.
 spec:
-  # Edit: the address of the Service in controller-service.yaml.
+  # Edit: the address of the Service in controller-service.yaml, with the host that you gave to make-certificates.
   externalController:
-    url: http://linstor.example.com:3370
+    url: https://linstor.example.com:3371
+  apiTLS:
+    clientSecretName: linstor-client-tls
+    csiControllerSecretName: linstor-client-tls
+    csiNodeSecretName: linstor-client-tls
   # It can recreate another cluster's PersistentVolume here, which then deletes the volume when it is reclaimed.
   affinityController: {enabled: false}
   # It opens shared file systems outside any VM, where a failover cannot fence them. ReadWriteMany block volumes do not need it.

@@ -5,6 +5,7 @@ kind: LinstorSatelliteConfiguration
 metadata:
   name: site
 spec:
+  internalTLS: {secretName: linstor-satellite-internal-tls}
   podTemplate:
     spec:
       hostNetwork: true
@@ -16,6 +17,9 @@ kind: LinstorCluster
 metadata:
   name: linstorcluster
 spec:
+  # Only holders of a certificate may use the API. ../make-certificates creates the Secrets.
+  apiTLS: {apiSecretName: linstor-api-tls, clientSecretName: linstor-client-tls}
+  internalTLS: {secretName: linstor-controller-internal-tls}
   # This cluster mounts no volumes.
   csiController: {enabled: false}
   csiNode: {enabled: false}

@@ -4,6 +4,9 @@ kind: LinstorCluster
 metadata:
   name: linstorcluster
 spec:
+  # Only holders of a certificate may use the API. ../make-certificates creates the Secrets.
+  apiTLS: {apiSecretName: linstor-api-tls, clientSecretName: linstor-client-tls}
+  internalTLS: {secretName: linstor-controller-internal-tls}
   # This cluster mounts no volumes.
   csiController: {enabled: false}
   csiNode: {enabled: false}

@@ -78,9 +78,7 @@ class ConsistencyGroupE2E {
     eventually(() -> db.condition(in.primary, "SnapshotsCurrent"), "group-snapshot-class.yaml");
     assertThat(in.world.linstor().leftovers()).isEmpty();
 
-    String snapshotClass =
-        Files.readString(Path.of("../deploy/linstor/group-snapshot-class.yaml"))
-            .replace("v1beta2", "v1");
+    String snapshotClass = Files.readString(Path.of("../deploy/linstor/group-snapshot-class.yaml"));
     in.primary.apply(snapshotClass);
     in.dr.apply(snapshotClass);
     eventually(() -> db.condition(in.primary, "SnapshotsCurrent"), "Current:");

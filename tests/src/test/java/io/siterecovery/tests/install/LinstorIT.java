@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LinstorIT {
 
   private static final String PAGE = "docs/install/linstor.md";
+  private static final String CERTIFICATES = "docs/guides/linstor-certificates.md";
   private static final List<String> NAMES = List.of("cluster1", "cluster2", "cluster3");
   private static final Vertx VERTX = Vertx.vertx();
   private static final List<TestCluster> SERVERS = new ArrayList<>();
@@ -62,18 +63,21 @@ class LinstorIT {
       create(name, "{apiVersion: v1, kind: Node, metadata: {name: " + name + "-b}}");
     }
     kubectl("cluster3", "create namespace site-recovery");
-    // The primary site is OpenShift, and the DR site has Cilium.
+    // The primary site is OpenShift, and the DR site has Calico.
     define("cluster1", "ClusterVersion", "clusterversions", "config.openshift.io/v1");
-    define(
+    kubectl(
         "cluster1",
-        "AdminNetworkPolicy",
-        "adminnetworkpolicies",
-        "policy.networking.k8s.io/v1alpha1");
-    define(
-        "cluster2",
-        "CiliumClusterwideNetworkPolicy",
-        "ciliumclusterwidenetworkpolicies",
-        "cilium.io/v2");
+        "patch node cluster1-a --subresource=status --type=merge -p 'status: {nodeInfo: {osImage: %s}}'"
+            .formatted(LinstorScriptsIT.OPENSHIFT_4_19));
+    for (String site : NAMES.subList(0, 2)) {
+      define(
+          site, "AdminNetworkPolicy", "adminnetworkpolicies", "policy.networking.k8s.io/v1alpha1");
+      define(
+          site,
+          "VolumeGroupSnapshotClass",
+          "volumegroupsnapshotclasses",
+          "groupsnapshot.storage.k8s.io/v1");
+    }
     // Only the primary site has the snapshot API, and neither has its controller.
     define(
         "cluster1", "VolumeSnapshotClass", "volumesnapshotclasses", "snapshot.storage.k8s.io/v1");
@@ -152,26 +156,38 @@ class LinstorIT {
   @Order(3)
   void check_mode_changes_nothing() throws Exception {
     List<Long> before = writes();
-    playbook("--check --diff");
+    playbook(Ansible.newest(command("--check --diff")));
     assertThat(writes()).isEqualTo(before);
   }
 
   @Test
   @Order(4)
+  void a_storage_pool_that_was_not_created_stops_the_playbook() throws Exception {
+    kubectl("cluster2", "label node cluster2-b " + PiraeusPlayer.NO_DISK + "=true");
+    assertThat(playbook("! " + Ansible.newest(command("-e wait_seconds=30"))))
+        .contains("on cluster2 are not ready after 30 s: cluster2-b: Device /dev/sdb not found.")
+        .doesNotContain("Install the control plane", "PRIVATE KEY", "tls.key");
+    kubectl("cluster2", "label node cluster2-b " + PiraeusPlayer.NO_DISK + "-");
+  }
+
+  @Test
+  @Order(5)
   void the_playbook_installs_one_linstor_cluster_on_three_clusters() throws Exception {
-    assertThat(playbook(""))
-        .contains("Pods on cluster3 can delete volumes", "cluster2 has no CSI snapshot controller");
+    assertThat(playbook(command("")))
+        .contains("cluster2 has no CSI snapshot controller")
+        .doesNotContain("can delete volumes", "Some LINSTOR nodes");
     assertThat(field("cluster1", "volumesnapshotclass/linstor-csi-snapshot-class", ".driver"))
         .isEqualTo("linstor.csi.linbit.com");
     assertThat(field("cluster1", "linstorsatelliteconfiguration/driver-toolkit", "..image"))
         .isEqualTo("mirror/toolkit:4");
-    assertThat(field("cluster1", "adminnetworkpolicy/site-recovery-linstor", "..port"))
-        .isEqualTo("3366 3370");
-    assertThat(field("cluster2", "ciliumclusterwidenetworkpolicy/site-recovery-linstor", "..port"))
-        .isEqualTo("3366 3370");
+    assertThat(new PiraeusPlayer(CLIENTS.getFirst()).moduleLoader(LinstorScriptsIT.OPENSHIFT_4_19))
+        .isEqualTo("quay.io/piraeusdatastore/drbd9-almalinux9:v9.3.5");
+    assertThat(new PiraeusPlayer(CLIENTS.getLast()).moduleLoader("Ubuntu 24.04.3 LTS"))
+        .isEqualTo("quay.io/piraeusdatastore/drbd9-noble:v9.3.5");
+    assertTls(PiraeusPlayer.ADDRESS);
     for (String site : NAMES.subList(0, 2)) {
-      assertThat(field(site, "linstorcluster/linstorcluster", ".spec.externalController.url"))
-          .isEqualTo("http://" + PiraeusPlayer.ADDRESS + ":3370");
+      assertThat(kubectl(site, "get adminnetworkpolicies,volumegroupsnapshotclasses -o name"))
+          .isEmpty();
       assertThat(field(site, "linstorsatelliteconfiguration/storage-pool", ".spec.storagePools"))
           .isEqualTo(
               "[{\"lvmThinPool\":{},\"name\":\"vms\",\"source\":{\"hostDevices\":[\"/dev/sdb\"]}}]");
@@ -190,11 +206,8 @@ class LinstorIT {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void the_preflight_accepts_what_was_installed() throws Exception {
-    for (KubernetesClient client : CLIENTS) {
-      new PiraeusPlayer(client).createSatellites();
-    }
     assertThat(preflight("Observing"))
         .contains("nodes ok", "satellites ok: 2 online", "tiebreaker ok", "rights ok")
         .contains("placement ok: storage class linstor-geo spreads replicas by Aux/site")
@@ -205,18 +218,65 @@ class LinstorIT {
   }
 
   @Test
-  @Order(6)
+  @Order(7)
   void a_second_run_keeps_what_an_administrator_changed() throws Exception {
     kubectl(
         "cluster1",
         "patch linstorcluster linstorcluster --type=merge -p '{\"spec\":{\"repository\":\"mirror\"}}'");
-    assertThat(playbook("-e linstor_endpoint=other:3370")).contains("changed=0");
+    kubectl("cluster3", "apply -f deploy/linstor/two-sites/quorum.yaml");
+    String other = "-e linstor_endpoint=other:3371 -e linstor_layout=two-sites";
+    assertThat(playbook(Ansible.newest(command(other)))).contains("changed=0");
     assertThat(field("cluster1", "linstorcluster/linstorcluster", ".spec"))
         .contains("mirror", PiraeusPlayer.ADDRESS);
+
+    shell.type(PrintedCommands.block("docs/guides/operate-linstor.md", "tie-breaker/quorum.yaml"));
+    assertThat(refused(other)).contains("Add -e linstor_layout=tie-breaker");
   }
 
   @Test
-  @Order(7)
+  @Order(8)
+  void an_upgrade_leaves_a_linstor_without_tls_working_and_repairs_its_policy() throws Exception {
+    new LinstorTls(shell, NAMES).remove();
+    for (String site : NAMES.subList(0, 2)) {
+      create(
+          site,
+          "{apiVersion: policy.networking.k8s.io/v1alpha1, kind: AdminNetworkPolicy, metadata: {name: site-recovery-linstor}, spec: {egress: [{action: Deny, to: [{namespaces: {}}, {nodes: {}}, {networks: [0.0.0.0/0]}], ports: [{portNumber: {port: 3366}}]}]}}");
+    }
+    create(
+        "cluster2",
+        "{apiVersion: apps/v1, kind: Deployment, metadata: {name: snapshots}, spec: {selector: {matchLabels: {app: a}}, template: {metadata: {labels: {app: a}}, spec: {containers: [{name: snapshot-controller, image: none, args: [--feature-gates=CSIVolumeGroupSnapshot=true]}]}}}}");
+
+    assertThat(playbook(Ansible.newest(command("")))).contains("can delete volumes. Turn on TLS");
+
+    for (String cluster : NAMES) {
+      assertThat(kubectl(cluster, "-n piraeus-datastore get secrets,networkpolicies -o name"))
+          .isEmpty();
+      assertThat(field(cluster, "linstorclusters,linstorsatelliteconfigurations", "..spec"))
+          .doesNotContain("TLS", "https");
+    }
+    String policy = "adminnetworkpolicy/site-recovery-linstor";
+    assertThat(field("cluster2", policy, "..to")).isEqualTo("[{\"namespaces\":{}}]");
+    assertThat(field("cluster2", policy, "..port")).isEqualTo("3366");
+    assertThat(field("cluster1", policy, "..to")).as("on OpenShift").contains("nodes");
+
+    assertThat(field("cluster2", "volumegroupsnapshotclasses", "..driver"))
+        .isEqualTo("linstor.csi.linbit.com");
+    assertThat(field("cluster2", "-n piraeus-datastore deployments", "..template.metadata"))
+        .contains("restartedAt");
+  }
+
+  @Test
+  @Order(9)
+  void the_printed_commands_turn_tls_on() throws Exception {
+    for (String word :
+        List.of("controller-policy.yaml", "host-network", "linstorsatelliteconfiguration site")) {
+      shell.type(PrintedCommands.block(CERTIFICATES, word));
+    }
+    assertTls("linstor.example.com");
+  }
+
+  @Test
+  @Order(10)
   void the_preflight_fails_a_wrong_setup_and_only_warns_an_active_deployment() throws Exception {
     kubectl("cluster1", "delete storageclass linstor-geo");
     create(
@@ -248,7 +308,7 @@ class LinstorIT {
   }
 
   @Test
-  @Order(8)
+  @Order(11)
   void a_role_from_an_earlier_release_still_passes() throws Exception {
     for (KubernetesClient site : CLIENTS.subList(0, 2)) {
       site.rbac()
@@ -272,30 +332,30 @@ class LinstorIT {
   }
 
   @Test
-  @Order(9)
+  @Order(12)
   void a_lost_controller_is_not_replaced_by_an_empty_one() throws Exception {
     kubectl("cluster3", "delete linstorcluster linstorcluster");
-    assertThat(refused("-e linstor_layout=two-sites"))
-        .contains("A new controller would not know their volumes")
-        .contains("Add -e linstor_layout=tie-breaker");
+    assertThat(refused("")).contains("A new controller would not know their volumes");
   }
 
   @Test
-  @Order(10)
+  @Order(13)
   void the_manifests_can_be_applied_by_hand() throws Exception {
     for (String cluster : NAMES) {
       kubectl(
           cluster,
           "delete linstorclusters,linstorsatelliteconfigurations,linstorsatellites,storageclasses --all");
+      kubectl(cluster, "-n piraeus-datastore delete secrets,services,networkpolicies --all");
     }
     kubectl("cluster2", "delete node cluster1-a");
     kubectl("cluster2", "apply -f deploy/rbac-workload.yaml");
     kubectl("cluster1", "apply -f deploy/rbac-workload.yaml");
-    shell.type(
-        PrintedCommands.block(PAGE, "deploy/linstor/site.yaml")
-            .replace(" apply ", " apply --validate=strict "));
-    for (KubernetesClient site : CLIENTS.subList(0, 2)) {
-      new PiraeusPlayer(site).createSatellites();
+    for (String word : List.of("controller-service.yaml", "deploy/linstor/site.yaml")) {
+      shell.type(PrintedCommands.block(PAGE, word).replace(" apply ", " apply --validate=strict "));
+    }
+    assertTls("linstor.example.com");
+    for (KubernetesClient client : CLIENTS) {
+      new PiraeusPlayer(client).reconcile();
     }
     await()
         .atMost(Duration.ofMinutes(1))
@@ -306,9 +366,13 @@ class LinstorIT {
                     .doesNotContain("failed", "tiebreaker", "placement warning"));
   }
 
+  private static void assertTls(String host) throws Exception {
+    new LinstorTls(shell, NAMES).assertThatAllPartsTrustEachOther(host);
+  }
+
   /** Runs the printed command, while pods become ready and Piraeus reports its state. */
-  private static String playbook(String more) throws Exception {
-    FutureTask<String> run = new FutureTask<>(() -> shell.type(command(more)));
+  private static String playbook(String command) throws Exception {
+    FutureTask<String> run = new FutureTask<>(() -> shell.type(command));
     Thread.startVirtualThread(run);
     await()
         .atMost(Duration.ofMinutes(11))
@@ -317,7 +381,9 @@ class LinstorIT {
         .ignoreExceptionsInstanceOf(KubernetesClientException.class)
         .until(
             () -> {
-              CLIENTS.forEach(client -> new PiraeusPlayer(client).reconcile());
+              for (KubernetesClient client : CLIENTS) {
+                new PiraeusPlayer(client).reconcile();
+              }
               KubernetesClient quorum = CLIENTS.getLast();
               for (Deployment one :
                   quorum.apps().deployments().inNamespace("site-recovery").list().getItems()) {
@@ -331,7 +397,7 @@ class LinstorIT {
   }
 
   private static String refused(String more) throws Exception {
-    String output = shell.type("! " + command(more));
+    String output = shell.type("! " + Ansible.newest(command(more)));
     assertThat(output).contains("Nothing was changed.");
     return output;
   }
