@@ -8,6 +8,13 @@ image:
   tag: ""
   digest: ""
 
+drbdModule:
+  os: ""
+  version: 9.3.5
+  registry: quay.io/piraeusdatastore
+  driverToolkit: ""
+  signingKeySecret: ""
+
 kubeletDir: /var/lib/kubelet
 replicationInterface: ""
 ports:
