@@ -93,6 +93,10 @@ const steps = {
     await see(page, 'storageModel: linstor');
     await inspect(page, 'onboard-review');
     await click(page, 'Create');
+    await see(page, /DRBD 9.3.3 can lose acknowledged writes/);
+    await click(page, 'Edit settings');
+    await page.getByLabel('Accepted DRBD versions').fill('9.3.3');
+    await submit(page, 'Save');
     await see(page, 'demo is active');
     await see(page, /checks passed on cluster2/);
     await inspect(page, 'onboard-preflight');

@@ -14,6 +14,7 @@ import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.AgentBeat;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.Word;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -55,6 +56,7 @@ final class StatePublisher {
   private final AgentLoop loop;
   private final Supplier<Report> report;
   private final Outbox outbox;
+  private final boolean signedModulesOnly = ModuleSignatures.areRequired(Path.of("/"));
   private String incarnation;
 
   /** Resources for which Kafka may have a state. */
@@ -206,7 +208,8 @@ final class StatePublisher {
             reported.stream(),
             reported.unparsedLines(),
             Word.of(reported.actions()),
-            config.kubernetes().isPresent());
+            config.kubernetes().isPresent(),
+            signedModulesOnly ? true : null);
     EventHeaders headers =
         new EventHeaders(
             incarnation + "-beat-" + ++heartbeats,

@@ -6,6 +6,7 @@ import { pathOf, request } from '../../api/client';
 import { nameError } from '../../api/manifests';
 import { REFRESH_MS, reloadSession, useSession } from '../../api/queries';
 import type { Deployment, Onboarding } from '../../api/types';
+import { useDialog } from '../../components/dialogs';
 import { Equivalent } from '../../components/Equivalent';
 import { KubeconfigField, ListField, RadioField, TextField } from '../../components/fields';
 import { Loaded, NoAccess } from '../../components/States';
@@ -16,6 +17,7 @@ import { View } from '../../components/View';
 import { pathsOf } from '../../lib/paths';
 import { command } from '../../lib/shell';
 import { ROLES } from '../../model/site';
+import { SettingsDialog } from './dialogs';
 import { phaseVerdict } from './phase';
 import { PreflightPanel } from './Preflight';
 import { LimitFields, PolicyFields } from './settings';
@@ -179,6 +181,7 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
               Storage: `${order.storageModel === 'linstor' ? 'LINSTOR' : 'DRBD Operator'}, ${order.protocol === 'C' ? 'synchronous' : 'asynchronous'}`,
               'Site loss': order.failureResponse === 'Automatic' ? 'Fail over automatically' : 'Wait for a user',
               'Storage commands': order.drbdActions === 'Agent' ? 'Run by node agents' : 'Run by an administrator',
+              'Accepted DRBD versions': order.acceptedDrbdVersions?.join(', ') || 'None',
             }}
           />
           <Equivalent manifest={file} command={command('pgctl deployment create', ['-f', `${order.name}.yaml`])} />
@@ -190,6 +193,7 @@ function Steps({ onCreated }: { onCreated: (name: string) => void }) {
 
 function Activation({ name }: { name: string }) {
   const navigate = useNavigate();
+  const { open } = useDialog();
   const query = useQuery({
     queryKey: ['activation', name],
     queryFn: () => request<Deployment>('GET', pathOf(name)),
@@ -208,10 +212,20 @@ function Activation({ name }: { name: string }) {
               title={isActive ? `${name} is active` : label}
               isLiveRegion
               actionLinks={
-                isActive && (
+                isActive ? (
                   <Button size="sm" onClick={() => void navigate(pathsOf(name).vms)}>
                     Protect VMs
                   </Button>
+                ) : (
+                  deployment.phase === 'Observing' && (
+                    <Button
+                      size="sm"
+                      variant="secondary"
+                      onClick={() => open(<SettingsDialog deployment={deployment} />)}
+                    >
+                      Edit settings
+                    </Button>
+                  )
                 )
               }
             >

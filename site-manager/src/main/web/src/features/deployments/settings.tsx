@@ -1,7 +1,7 @@
 import type { Onboarding } from '../../api/types';
-import { NumberField, RadioField } from '../../components/fields';
+import { ListField, NumberField, RadioField } from '../../components/fields';
 
-type Policies = Pick<Onboarding['DeploymentChange'], 'failureResponse' | 'drbdActions'>;
+type Policies = Pick<Onboarding['DeploymentChange'], 'failureResponse' | 'drbdActions' | 'acceptedDrbdVersions'>;
 
 export const PolicyFields = ({ value, onChange }: { value: Policies; onChange: (changes: Policies) => void }) => (
   <>
@@ -34,6 +34,13 @@ export const PolicyFields = ({ value, onChange }: { value: Policies; onChange: (
           description: 'Required to recover without a terminal. The agents must have actions enabled.',
         },
       ]}
+    />
+    <ListField
+      label="Accepted DRBD versions"
+      placeholder="None"
+      help="DRBD before 9.3.5 or 9.2.21 can lose acknowledged writes. A new deployment becomes active on such a version only if you name it here. Separate versions by commas."
+      value={value.acceptedDrbdVersions ?? []}
+      onChange={(acceptedDrbdVersions) => onChange({ acceptedDrbdVersions })}
     />
   </>
 );

@@ -58,7 +58,8 @@ class AgentProgressTest {
   @Test
   void an_offset_from_before_kafka_lost_the_topic_acknowledges_nothing() {
     AgentBeat heartbeat =
-        new AgentBeat("n", "i", 0, true, Instant.EPOCH, Map.of(), 5_000L, null, null, null, null);
+        new AgentBeat(
+            "n", "i", 0, true, Instant.EPOCH, Map.of(), 5_000L, null, null, null, null, null);
 
     assertThat(agent.heartbeat(heartbeat, 3, Instant.EPOCH, true).acknowledgedOffset()).isNull();
     assertThat(agent.heartbeat(heartbeat, 5_001, Instant.EPOCH, true).acknowledgedOffset())
@@ -75,6 +76,7 @@ class AgentProgressTest {
             streamComplete,
             Instant.EPOCH,
             Map.of(),
+            null,
             null,
             null,
             null,

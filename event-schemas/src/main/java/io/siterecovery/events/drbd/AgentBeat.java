@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param unparsedLines number of drbdsetup lines that could not be parsed since the agent started
  * @param actions whether the agent can run DRBD actions; absent for an older agent
  * @param startupTaint whether the agent taints its node at start; absent for an older agent
+ * @param signedModulesOnly true if the kernel is known to refuse unsigned modules; otherwise absent
  */
 public record AgentBeat(
     String node,
@@ -32,7 +33,8 @@ public record AgentBeat(
     @Nullable String stream,
     @Nullable Long unparsedLines,
     @Nullable Word<ActionSupport> actions,
-    @Nullable Boolean startupTaint) {
+    @Nullable Boolean startupTaint,
+    @Nullable Boolean signedModulesOnly) {
 
   /**
    * The {@code stream} of a node without DRBD in its kernel. Earlier reports of the node are void.

@@ -37,6 +37,11 @@ public final class DrbdVersions {
                 .formatted(String.join(", ", affected), FIXED_IN_9_3, FIXED_IN_9_2));
   }
 
+  /** Whether the text names a version of DRBD 9 or later. Nothing is known about any other. */
+  public static boolean isVersion(String text) {
+    return DRBD_9.matcher(text).matches() || text.matches("[1-9]\\d\\.\\d+\\.\\d+.{0,33}");
+  }
+
   private static boolean lacksFixes(String version) {
     Matcher parts = DRBD_9.matcher(version);
     if (!parts.matches()) {

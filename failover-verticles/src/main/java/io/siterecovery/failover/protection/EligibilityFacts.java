@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.protection.Eligibility;
 import io.siterecovery.failover.core.protection.Eligibility.Policy;
 import io.siterecovery.failover.core.protection.Eligibility.Subject;
 import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.failover.view.PreflightGate;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
@@ -87,6 +88,7 @@ final class EligibilityFacts {
                         ? "ProtectionRequest %s of VM %s is still being deleted; this request continues once it is gone"
                         : "ProtectionRequest %s already protects VM %s; delete one of the two requests")
                     .formatted(other.name(), request.spec().vmName()))
+        .or(() -> PreflightGate.refusal(view, tenant).filter(_ -> !observer.hasVolumes(request)))
         .or(() -> wrongSite(request))
         .or(() -> takenDisk(request, all))
         .map(fault -> new Eligibility.Result(List.of(fault), Map.of()))

@@ -199,7 +199,9 @@ final class GroupObserver {
             : closed,
         syncProblems.apply(group),
         view.pastFailovers(group),
-        restrictions(held, present)
+        PreflightGate.ofGroup(view, tenant, group, sites)
+            .filter(_ -> !held)
+            .orElseGet(() -> restrictions(held, present))
             .with(surplus, pending, unjoined(group, waiting, ownership))
             .expecting(tenant.granted().protocol(), tenant.usesDrbdOperator()),
         view.pastTests(group),

@@ -82,7 +82,11 @@ public final class GroupViews {
     this.taints = new TaintViews(view, tenant);
     this.members = new MemberViews(view, rosters, sites(), taints.keys());
     this.removals = new MemberRemovalViews(view, register, members, sites());
-    this.liveness = new SiteLiveness(view, sites());
+    this.liveness =
+        new SiteLiveness(
+            view,
+            sites(),
+            Objects.requireNonNullElse(tenant.zone().acceptedDrbdVersions(), List.of()));
     this.observer =
         new GroupObserver(
             view, tenant, deployment, register, members, taints, fenceEnforced, syncProblems);

@@ -35,11 +35,17 @@ public final class SiteLiveness {
 
   private final TenantView view;
   private final List<ClusterId> sites;
+  private final List<String> acceptedVersions;
   private final Map<ClusterId, Summary> summaries = new HashMap<>();
 
   private final Map<ClusterId, CachedReports> cachedReports = new HashMap<>();
 
-  public SiteLiveness(TenantView view, List<ClusterId> sites) {
+  /**
+   * @param acceptedVersions the DRBD versions whose faults the user has accepted, and is not warned
+   *     of again
+   */
+  public SiteLiveness(TenantView view, List<ClusterId> sites, List<String> acceptedVersions) {
+    this.acceptedVersions = List.copyOf(acceptedVersions);
     this.view = view;
     this.sites = List.copyOf(sites);
   }
@@ -171,6 +177,7 @@ public final class SiteLiveness {
         !agents.isEmpty() && missing.size() + old.size() == agents.size(),
         agents.values().stream()
             .flatMap(agent -> Stream.ofNullable(agent.drbdVersion()))
+            .filter(version -> !acceptedVersions.contains(version))
             .collect(Collectors.toSet()),
         agents.entrySet().stream()
             .filter(

@@ -99,6 +99,36 @@ class LimitsTest {
         .contains("the deployment is limited to 2 groups and already has 2");
   }
 
+  @Test
+  void a_deployment_takes_no_new_group_until_it_has_passed_its_preflight() {
+    holds(WEB, "a");
+    stands("x");
+    owns(MAIL, Ownership.unclaimed());
+    defines(MAIL, "x");
+    phase("Observing");
+    assertThat(observed(MAIL).restrictions().refusesProtection())
+        .contains(
+            "the deployment prod has not passed its preflight; run pgctl deployment preflight prod");
+    assertThat(observed(WEB).restrictions().refusesProtection()).isEmpty();
+    assertThat(observed(WEB).restrictions().refusesFailovers()).isEmpty();
+    owns(WEB, Ownership.unclaimed());
+    assertThat(observed(WEB).restrictions().refusesProtection())
+        .as("its VM has a fencing token")
+        .isEmpty();
+    phase("Active");
+    assertThat(observed(MAIL).restrictions().refusesProtection()).isEmpty();
+  }
+
+  private void phase(String phase) {
+    JsonNode status = ResourceJson.mapper().createObjectNode().put("phase", phase);
+    put(
+        FactKey.QUORUM,
+        ResourceKind.PROTECTION_ZONE,
+        "dr-prod",
+        "prod",
+        new CustomResourceFact(meta(Map.of()), List.of(), nothing(), status));
+  }
+
   private GroupObservation observed(GroupId group) {
     return views.observe(group, "us", NOW);
   }

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.Test;
 class SiteLivenessTest {
 
   private final TenantView view = new TenantView(_ -> {});
-  private final SiteLiveness signs = new SiteLiveness(view, List.of(SOURCE, TARGET));
+  private final SiteLiveness signs =
+      new SiteLiveness(view, List.of(SOURCE, TARGET), List.of("9.3.4"));
 
   @Test
   void a_site_is_lost_for_sure_although_figures_of_what_it_lacks_keep_coming() {
@@ -120,7 +121,9 @@ class SiteLivenessTest {
     reachable(SOURCE.name(), true);
     reachable(TARGET.name(), true);
     RoutedBeat old = new RoutedBeat(1, NOW, "run-1", 1, true, null, "Following", null, "9.3.3");
-    view.applyHeartbeats(new RoutedBeats(TARGET.name(), "site", Map.of("n2", old)));
+    RoutedBeat accepted =
+        new RoutedBeat(1, NOW, "run-1", 1, true, null, "Following", null, "9.3.4");
+    view.applyHeartbeats(new RoutedBeats(TARGET.name(), "site", Map.of("n2", old, "n3", accepted)));
     var status =
         ZoneReport.of(
             ProtectionZoneStatusBuilder.builder().observedGeneration(1L).build(),

@@ -56,7 +56,7 @@ class ReplicaChangesTest {
   }
 
   private static Pool pool(String node, String name, long freeKib) {
-    return new Pool(node, name, false, true, freeKib, 1000, Optional.empty());
+    return new Pool(node, name, false, true, freeKib, 1000, Optional.empty(), List.of());
   }
 
   private List<String> nodes(Pool... pools) {

@@ -1,6 +1,7 @@
 package io.siterecovery.common.linstor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.regex.Pattern;
@@ -13,7 +14,8 @@ public record Pool(
     boolean takesSnapshots,
     long freeKib,
     long totalKib,
-    Optional<PoolSpace.Thin> thin) {
+    Optional<PoolSpace.Thin> thin,
+    List<String> errors) {
 
   private static final String VOLUME = "StorDriver/StorPoolName";
 
@@ -34,7 +36,8 @@ public record Pool(
         pool.path("supports_snapshots").asBoolean(),
         pool.path("free_capacity").asLong(Long.MAX_VALUE),
         pool.path("total_capacity").asLong(),
-        kind.equals("LVM_THIN") ? Optional.of(thin(pool.path("props"))) : Optional.empty());
+        kind.equals("LVM_THIN") ? Optional.of(thin(pool.path("props"))) : Optional.empty(),
+        Results.errors(pool.path("reports")));
   }
 
   private static PoolSpace.Thin thin(JsonNode properties) {

@@ -10,13 +10,12 @@ final class DrbdCommand {
 
   record Output(int exitCode, List<String> stdout, List<String> stderr) {}
 
-  /** A recommended version. The model keeps the faults of earlier ones, so it is never kinder. */
   private static final List<String> VERSION =
       List.of(
           "DRBDADM_BUILDTAG=sandbox",
           "DRBDADM_API_VERSION=2",
-          "DRBD_KERNEL_VERSION_CODE=0x090215",
-          "DRBD_KERNEL_VERSION=9.2.21",
+          "DRBD_KERNEL_VERSION_CODE=0x090303",
+          "DRBD_KERNEL_VERSION=" + DrbdWorld.VERSION,
           "DRBDADM_VERSION_CODE=0x092200",
           "DRBDADM_VERSION=9.34.0");
 

@@ -19,6 +19,9 @@ import java.util.UUID;
  */
 public final class DrbdWorld implements DrbdHosts {
 
+  /** The version whose behavior the model has, including its faults. */
+  public static final String VERSION = "9.3.3";
+
   private final DrbdKernels kernels = new DrbdKernels();
   private final DrbdResources resources = new DrbdResources(kernels);
   private final DrbdAdmin admin = new DrbdAdmin(kernels);

@@ -2,8 +2,10 @@ package io.siterecovery.sandbox.quickstart;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ProtectionZoneSpec;
+import io.siterecovery.model.ProtectionZoneSpecBuilder;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.crd.Crd;
+import io.siterecovery.sandbox.players.DrbdWorld;
 import java.util.List;
 import java.util.Map;
 
@@ -51,19 +53,16 @@ record Onboarding(Clusters clusters, Map<Role, SiteApi> apis, boolean agentActio
   }
 
   private ProtectionZoneSpec zone(Deployment deployment) {
-    return new ProtectionZoneSpec(
-        site(Role.PRIMARY),
-        site(Role.DR),
-        deployment.storageModel(),
-        deployment.namespaces(),
-        "Manual",
-        null,
-        "Remove",
-        null,
-        null,
-        null,
-        null,
-        agentActions ? ProtectionZoneSpec.AGENT : null);
+    return ProtectionZoneSpecBuilder.builder()
+        .primary(site(Role.PRIMARY))
+        .dr(site(Role.DR))
+        .storageModel(deployment.storageModel())
+        .namespaces(deployment.namespaces())
+        .failureResponse("Manual")
+        .taintPolicy("Remove")
+        .drbdActions(agentActions ? ProtectionZoneSpec.AGENT : null)
+        .acceptedDrbdVersions(List.of(DrbdWorld.VERSION))
+        .build();
   }
 
   private ProtectionZoneSpec.Site site(Role role) {

@@ -54,7 +54,8 @@ public record AgentHeartbeats(EventReader reader) {
               event.appendedAt(),
               drbd,
               Optional.ofNullable(heartbeat.actions()).flatMap(Word::known),
-              !Boolean.FALSE.equals(heartbeat.startupTaint())));
+              !Boolean.FALSE.equals(heartbeat.startupTaint()),
+              Boolean.TRUE.equals(heartbeat.signedModulesOnly())));
     } else if (event.data() == null) {
       agents.remove(event.key());
     }

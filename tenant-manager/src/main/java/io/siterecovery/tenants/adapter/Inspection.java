@@ -42,6 +42,7 @@ public record Inspection(
     Vertx vertx, Duration deadline, List<RequiredPermission> needed, Clock clock) {
 
   private static final String ADMISSION = "admissionregistration.k8s.io";
+  private static final Selector AGENT_PODS = Selector.labels("app.kubernetes.io/name=drbd-agent");
   private static final String AUTHORIZATION = "/apis/authorization.k8s.io/v1/";
   private static final String SELF_REVIEW = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 
@@ -182,6 +183,8 @@ public record Inspection(
     Future<List<JsonNode>> classes =
         LinstorInspection.list(cluster, ResourceKind.STORAGE_CLASS, Selector.ALL)
             .otherwise(List.of());
+    Future<List<JsonNode>> agents =
+        LinstorInspection.list(cluster, ResourceKind.POD, AGENT_PODS).otherwise(List.of());
     Instant sentAt = clock.instant();
     Future<Optional<Duration>> ahead =
         cluster
@@ -199,6 +202,7 @@ public record Inspection(
         provisioners(await(classes)),
         await(ahead),
         List.of(),
+        nodes(await(agents)),
         LinstorInspection.ofSite(cluster, apiGroups, await(classes)));
   }
 
@@ -267,6 +271,13 @@ public record Inspection(
     Set<String> all = new HashSet<>(some);
     others.forEach(more -> all.addAll(await(more)));
     return all;
+  }
+
+  private static Set<String> nodes(List<JsonNode> pods) {
+    Set<String> names = new HashSet<>();
+    pods.forEach(pod -> names.add(pod.at("/spec/nodeName").asText()));
+    names.remove("");
+    return names;
   }
 
   private static Set<String> provisioners(List<JsonNode> classes) {

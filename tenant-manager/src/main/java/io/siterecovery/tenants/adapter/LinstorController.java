@@ -29,14 +29,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads LINSTOR's nodes from the controller that a ProtectionZone names, by the same route as a
+ * Reads LINSTOR's nodes and storage pools from the controller that a ProtectionZone names, by the same route as a
  * test failover. Blocks, so call it on a virtual-thread context.
  *
  * @param addresses the deployment's rules, which apply to a URL and to a site's API server
  */
 public record LinstorController(Quorum quorum, Inspection inspection, AddressRules addresses) {
 
-  private static final String NODES = "/v1/nodes";
+  public static final String NODES = "/v1/nodes";
+  public static final String POOLS = "/v1/view/storage-pools";
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -44,16 +45,15 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
    *
    * @param where {@code spec.linstor} of the ProtectionZone
    */
-  public List<JsonNode> nodes(
-      String deployment, JsonNode where, Function<SiteRole, Optional<SecretText>> kubeconfigs) {
+  public List<JsonNode> list(String path, String deployment, JsonNode where, Function<SiteRole, Optional<SecretText>> kubeconfigs) {
     try {
       if (isDenied(deployment, where)) {
         return List.of();
       }
       Optional<ServiceAnswer> response =
           where.hasNonNull("url")
-              ? Optional.of(atUrl(deployment, where.path("url").asText()))
-              : atService(address(where), kubeconfigs);
+              ? Optional.of(atUrl(path, deployment, where.path("url").asText()))
+              : atService(path, address(where), kubeconfigs);
       return response
           .filter(one -> one.isSuccess() && one.body().isArray())
           .map(one -> one.body().valueStream().toList())
@@ -77,21 +77,21 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
             .isEmpty();
   }
 
-  private ServiceAnswer atUrl(String deployment, String url) {
+  private ServiceAnswer atUrl(String path, String deployment, String url) {
     JsonNode secret =
         quorum
             .get(ResourceKind.SECRET, Manifests.namespaceOf(deployment), LinstorSecret.NAME)
             .orElse(MissingNode.getInstance());
     try (ServiceClient client = LinstorUrl.connect(inspection.vertx(), url, secret, addresses)) {
-      return await(client.call("GET", NODES, null, TIMEOUT));
+      return await(client.call("GET", path, null, TIMEOUT));
     }
   }
 
   private Optional<ServiceAnswer> atService(
-      LinstorAddress where, Function<SiteRole, Optional<SecretText>> kubeconfigs)
+      String path, LinstorAddress where, Function<SiteRole, Optional<SecretText>> kubeconfigs)
       throws Kubeconfig.Refused {
     ServiceRequest request =
-        new ServiceRequest(where.namespace(), where.service(), "GET", NODES, null, TIMEOUT);
+        new ServiceRequest(where.namespace(), where.service(), "GET", path, null, TIMEOUT);
     for (SiteRole role : SiteRole.values()) {
       if (role.value().equals(where.cluster())) {
         Optional<SecretText> text = kubeconfigs.apply(role);
@@ -109,7 +109,7 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
     }
     try (ServiceClient client =
         new QuorumLinstor(quorum.cluster(), where, QuorumLinstor.Network.of(inspection.vertx()))) {
-      return Optional.of(await(client.call("GET", NODES, null, TIMEOUT)));
+      return Optional.of(await(client.call("GET", path, null, TIMEOUT)));
     }
   }
 

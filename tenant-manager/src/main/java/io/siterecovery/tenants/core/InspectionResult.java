@@ -3,6 +3,7 @@ package io.siterecovery.tenants.core;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.common.SiteIds;
 import io.siterecovery.events.drbd.ActionSupport;
+import io.siterecovery.events.drbd.DrbdVersions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,6 +38,7 @@ public sealed interface InspectionResult {
    * @param provisioners of its storage classes
    * @param clockAhead offset from our clock; empty if the cluster did not report its time
    * @param agents time of the last heartbeat and DRBD version of each node's agent
+   * @param agentNodes the nodes that have a pod of the node agent
    * @param linstor how LINSTOR is installed there
    */
   record Reachable(
@@ -48,6 +50,7 @@ public sealed interface InspectionResult {
       Set<String> provisioners,
       Optional<Duration> clockAhead,
       List<Agent> agents,
+      Set<String> agentNodes,
       Linstor linstor)
       implements InspectionResult {
 
@@ -57,7 +60,16 @@ public sealed interface InspectionResult {
 
     public Reachable with(List<Agent> agents) {
       return new Reachable(
-          uid, version, groups, resources, denied, provisioners, clockAhead, agents, linstor);
+          uid,
+          version,
+          groups,
+          resources,
+          denied,
+          provisioners,
+          clockAhead,
+          agents,
+          agentNodes,
+          linstor);
     }
   }
 
@@ -95,15 +107,16 @@ public sealed interface InspectionResult {
 
     /**
      * @param registered the nodes in LINSTOR's API
+     * @param pools the storage pools in it
      */
-    public Linstor with(List<JsonNode> registered) {
+    public Linstor with(List<JsonNode> registered, List<JsonNode> pools) {
       return new Linstor(
           controllers,
           affinityControllers,
           inPodNetwork,
           lockedOut,
           classes,
-          nodes.stream().map(node -> node.with(registered)).toList(),
+          nodes.stream().map(node -> node.with(registered, pools)).toList(),
           satellitesUnreadable,
           snapshots);
     }
@@ -120,10 +133,19 @@ public sealed interface InspectionResult {
       Instant lastHeartbeat,
       String drbd,
       Optional<ActionSupport> actions,
-      boolean startupTaint) {
+      boolean startupTaint,
+      boolean signedModulesOnly) {
 
     public Agent(String node, Instant lastHeartbeat, String drbd) {
-      this(node, lastHeartbeat, drbd, Optional.empty(), true);
+      this(node, lastHeartbeat, drbd, Optional.empty(), true, false);
+    }
+
+    boolean lacksDrbd9() {
+      return drbd.equals(NOT_LOADED) || drbd.equals(OLD);
+    }
+
+    boolean hasVersion() {
+      return DrbdVersions.isVersion(drbd);
     }
 
     /** The agent runs, but cannot read DRBD's state. */

@@ -98,6 +98,7 @@ public final class LinstorChecks {
     return Stream.of(
             nodeNames(site, other),
             satellites(site),
+            PoolCheck.of(site),
             PlacementCheck.of(site, other),
             tieBreakers(site, quorum),
             affinityController(site, quorum))

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The parameters of a LINSTOR storage class that decide where replicas go and how they resync. The
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
  * @param usesQuorum whether LINSTOR may turn on DRBD quorum and add a tie-breaker
  * @param unsetOptions the DRBD options that a replicated class should set for a WAN, but does not
  * @param risks how LINSTOR can lose data of a replicated class, each with its fix
+ * @param pools the storage pools that LINSTOR may choose from; empty means any
  */
 public record LinstorClass(
     String name,
@@ -31,7 +33,8 @@ public record LinstorClass(
     boolean localOnly,
     boolean usesQuorum,
     List<String> unsetOptions,
-    List<String> risks) {
+    List<String> risks,
+    List<String> pools) {
 
   public static final String PROVISIONER = "linstor.csi.linbit.com";
 
@@ -76,7 +79,10 @@ public record LinstorClass(
                 .toList(),
             layers.contains("drbd")
                 ? LinstorProperties.advice(storageClass.at("/metadata/name").asText(), written)
-                : List.of()));
+                : List.of(),
+            Stream.of(parameters.getOrDefault("storagepool", "").split(" "))
+                .filter(pool -> !pool.isEmpty())
+                .toList()));
   }
 
   /** Whether the class asks LINSTOR to keep its replicas apart. */

@@ -2,6 +2,7 @@ package io.siterecovery.tenants.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.common.linstor.Node;
+import io.siterecovery.common.linstor.Pool;
 import io.siterecovery.tenants.core.LinstorSatellite.Connection;
 import java.util.HashMap;
 import java.util.List;
@@ -16,12 +17,14 @@ import java.util.stream.Collectors;
  * @param labels LINSTOR's CSI driver publishes the properties in its namespace as node labels
  * @param satellite empty without Piraeus, or without permission to list its satellites
  * @param registration empty if LINSTOR's API was not read, or does not list the node
+ * @param pools empty if they were not read, because every node has at least a diskless one
  */
 public record LinstorNode(
     String name,
     Map<String, String> labels,
     Optional<LinstorSatellite> satellite,
-    Optional<Node> registration) {
+    Optional<Node> registration,
+    List<Pool> pools) {
 
   static final String AUX = "Aux/";
 
@@ -58,11 +61,12 @@ public record LinstorNode(
         nameOf(node),
         texts(node.at("/metadata/labels")),
         satellite.map(one -> LinstorSatellite.of(one, node)),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** LINSTOR ignores the case of node names. */
-  LinstorNode with(List<JsonNode> registered) {
+  LinstorNode with(List<JsonNode> registered, List<JsonNode> allPools) {
     return new LinstorNode(
         name,
         labels,
@@ -70,7 +74,11 @@ public record LinstorNode(
         registered.stream()
             .map(Node::of)
             .filter(node -> node.name().equalsIgnoreCase(name))
-            .findFirst());
+            .findFirst(),
+        allPools.stream()
+            .map(Pool::of)
+            .filter(pool -> pool.node().equalsIgnoreCase(name))
+            .toList());
   }
 
   private static Map<String, String> texts(JsonNode object) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,11 +15,14 @@ import java.util.regex.Pattern;
  *
  * @param properties LINSTOR node properties that Piraeus sets
  * @param computed name prefixes of the properties whose values are not evaluated here
+ * @param pools the storage pools that Piraeus is to create
+ * @param configurationError why it could not
  */
 public record LinstorSatellite(
     Map<String, String> properties,
     List<String> computed,
-    boolean hasStoragePool,
+    List<String> pools,
+    Optional<String> configurationError,
     boolean usesHostNetwork,
     Connection connection) {
 
@@ -67,7 +71,14 @@ public record LinstorSatellite(
     return new LinstorSatellite(
         properties,
         computed,
-        !satellite.at("/spec/storagePools").isEmpty(),
+        satellite
+            .at("/spec/storagePools")
+            .valueStream()
+            .map(pool -> pool.path("name").asText())
+            .toList(),
+        Optional.of(condition(satellite, "Configured"))
+            .filter(configured -> configured.path("status").asText().equals("False"))
+            .map(configured -> configured.path("message").asText()),
         satellite
             .at("/spec/patches")
             .valueStream()

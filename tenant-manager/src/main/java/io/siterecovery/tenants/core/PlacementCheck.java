@@ -48,7 +48,7 @@ final class PlacementCheck {
   private static List<LinstorNode> storageNodes(Linstor site) {
     List<LinstorNode> declared =
         site.nodes().stream()
-            .filter(n -> n.satellite().filter(s -> s.hasStoragePool()).isPresent())
+            .filter(n -> n.satellite().filter(s -> !s.pools().isEmpty()).isPresent())
             .toList();
     return declared.isEmpty() ? site.nodes() : declared;
   }

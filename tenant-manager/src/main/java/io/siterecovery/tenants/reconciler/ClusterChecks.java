@@ -14,6 +14,7 @@ import io.siterecovery.tenants.adapter.LinstorController;
 import io.siterecovery.tenants.adapter.LinstorInspection;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.core.AgentActionCheck;
+import io.siterecovery.tenants.core.DrbdCheck;
 import io.siterecovery.tenants.core.InspectionResult;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
 import io.siterecovery.tenants.core.InspectionResult.Linstor;
@@ -83,6 +84,12 @@ public record ClusterChecks(
       if (cluster instanceof Reachable answered) {
         reachable.put(role, answered);
         found.add(fence(deployment, zone, role, terms));
+        DrbdCheck.of(
+                answered.agents(),
+                answered.agentNodes(),
+                acceptedDrbdVersions(zone),
+                isActive(zone))
+            .ifPresent(found::add);
         StartupTaintCheck.of(answered.agents()).ifPresent(found::add);
         if (zone.at("/spec/drbdActions").asText().equals(ProtectionZoneSpec.AGENT)) {
           AgentActionCheck.of(answered.agents()).ifPresent(found::add);
@@ -92,8 +99,14 @@ public record ClusterChecks(
     }
     if (storageModel(zone).equals(LINSTOR)) {
       Map<SiteRole, Linstor> linstor = new EnumMap<>(SiteRole.class);
-      List<JsonNode> registered = registered(deployment, zone, terms, reachable.values());
-      reachable.forEach((role, cluster) -> linstor.put(role, cluster.linstor().with(registered)));
+      List<JsonNode> registered =
+          read(LinstorController.NODES, deployment, zone, terms, reachable.values());
+      List<JsonNode> pools =
+          registered.isEmpty()
+              ? List.of()
+              : read(LinstorController.POOLS, deployment, zone, terms, reachable.values());
+      reachable.forEach(
+          (role, cluster) -> linstor.put(role, cluster.linstor().with(registered, pools)));
       addLinstorChecks(findings, linstor, zone);
     } else if (reachable.size() == 2) {
       List<List<Agent>> sites = reachable.values().stream().map(Reachable::agents).toList();
@@ -137,14 +150,18 @@ public record ClusterChecks(
         .orElse(new Rejected("the Secret " + role.kubeconfigSecret() + " is missing"));
   }
 
-  /** The nodes in LINSTOR's API; not read unless a site has LINSTOR nodes. */
-  private List<JsonNode> registered(
-      String deployment, JsonNode zone, TenantPolicy terms, Collection<Reachable> sites) {
+  /** A list in LINSTOR's API; not read unless a site has LINSTOR nodes. */
+  private List<JsonNode> read(
+      String path,
+      String deployment,
+      JsonNode zone,
+      TenantPolicy terms,
+      Collection<Reachable> sites) {
     if (sites.stream().allMatch(site -> site.linstor().nodes().isEmpty())) {
       return List.of();
     }
     return new LinstorController(quorum, inspection, rules(terms))
-        .nodes(deployment, zone.at("/spec/linstor"), role -> kubeconfig(deployment, role));
+        .list(path, deployment, zone.at("/spec/linstor"), role -> kubeconfig(deployment, role));
   }
 
   private void addLinstorChecks(
@@ -153,13 +170,20 @@ public record ClusterChecks(
         sites.values().stream().allMatch(site -> site.nodes().isEmpty())
             ? OnQuorum.NOTHING
             : LinstorInspection.ofQuorum(quorum.cluster());
-    boolean active = zone.at("/status/phase").asText().equals(ZoneProgress.ACTIVE);
     sites.forEach(
         (role, site) -> {
           Linstor other = sites.getOrDefault(role.other(), Linstor.UNKNOWN);
           Objects.requireNonNull(findings.get(role))
-              .addAll(LinstorChecks.evaluate(site, other, onQuorum, active));
+              .addAll(LinstorChecks.evaluate(site, other, onQuorum, isActive(zone)));
         });
+  }
+
+  private static boolean isActive(JsonNode zone) {
+    return zone.at("/status/phase").asText().equals(ZoneProgress.ACTIVE);
+  }
+
+  private static List<String> acceptedDrbdVersions(JsonNode zone) {
+    return zone.at("/spec/acceptedDrbdVersions").valueStream().map(JsonNode::asText).toList();
   }
 
   private static String storageModel(JsonNode zone) {

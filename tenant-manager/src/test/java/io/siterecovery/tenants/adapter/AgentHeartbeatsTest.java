@@ -36,7 +36,7 @@ class AgentHeartbeatsTest {
     Map<String, String> versions = Map.of("drbd-kernel", "9.3.3");
     AgentBeat heartbeat =
         new AgentBeat(
-            "n1", "run", 0, false, Instant.EPOCH, versions, null, stream, null, null, null);
+            "n1", "run", 0, false, Instant.EPOCH, versions, null, stream, null, null, null, null);
     EventReader reader =
         (topic, _, handler) -> {
           handler.handle(new ReceivedEvent(topic, "n1", 0, Instant.EPOCH, heartbeat, Map.of(), 0));

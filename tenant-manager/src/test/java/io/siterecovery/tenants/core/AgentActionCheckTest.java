@@ -37,7 +37,7 @@ class AgentActionCheckTest {
 
   @Test
   void agents_without_a_start_up_taint_are_named() {
-    Agent open = new Agent("n2", Instant.EPOCH, "9.3.3", Optional.empty(), false);
+    Agent open = new Agent("n2", Instant.EPOCH, "9.3.3", Optional.empty(), false, false);
     assertThat(StartupTaintCheck.of(List.of(agent("n1", null)))).isEmpty();
     assertThat(StartupTaintCheck.of(List.of(agent("n1", null), open)).orElseThrow().toString())
         .contains("1 of 2 node agents do not set the startup taint", "n2", "STARTUP_TAINT=on");
@@ -54,6 +54,6 @@ class AgentActionCheckTest {
   }
 
   private static Agent agent(String node, @Nullable ActionSupport support) {
-    return new Agent(node, Instant.EPOCH, "9.3.3", Optional.ofNullable(support), true);
+    return new Agent(node, Instant.EPOCH, "9.3.3", Optional.ofNullable(support), true, false);
   }
 }

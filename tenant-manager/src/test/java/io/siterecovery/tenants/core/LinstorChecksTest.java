@@ -46,6 +46,34 @@ class LinstorChecksTest {
   }
 
   @Test
+  void a_pool_that_piraeus_could_not_create_fails_with_its_cause() {
+    report(
+        primary.satellites.getLast(),
+        ONLINE + ", {type: Configured, status: 'False', message: 'Error: Volume group not found'}");
+    assertThat(finding(Check.POOLS, Outcome.FAILED))
+        .contains("storage pools on a2 (Error: Volume group not found)");
+    assertThat(OnboardingPreflight.passed(findings(true))).isTrue();
+  }
+
+  @Test
+  void a_pool_that_linstor_lacks_or_cannot_use_fails() {
+    primary.pool("a1", "vms", "{ret_code: -4611686018427386914, message: No thin pool}");
+    primary.pool("a2", "DfltDisklessStorPool", "");
+    assertThat(finding(Check.POOLS, Outcome.FAILED))
+        .contains("pool vms on a1 (No thin pool)", "LINSTOR has no storage pool vms on a2");
+  }
+
+  @Test
+  void a_class_needs_its_pool_on_some_node_of_the_site() {
+    primary.pool("a1", "VMS", "{ret_code: -9223372036854774806, message: Only a warning}");
+    primary.pool("a2", "vms", "");
+    primary.storageClass("linstor.csi.linbit.com/storagePool: fast");
+    assertThat(finding(Check.POOLS, Outcome.FAILED)).contains("class0 needs the storage pool fast");
+    primary.storageClass("storagePool: fast vms");
+    assertThat(finding(Check.POOLS, Outcome.WARNING)).doesNotContain("class1");
+  }
+
+  @Test
   void a_key_that_no_node_has_fails_and_names_the_right_one() {
     primary.storageClass("linstor.csi.linbit.com/replicasOnDifferent: site");
     assertThat(finding(Check.PLACEMENT, Outcome.FAILED))
@@ -347,6 +375,16 @@ class LinstorChecksTest {
     final List<String> affinityControllers = new ArrayList<>();
     final List<JsonNode> registered = new ArrayList<>();
 
+    final List<JsonNode> pools = new ArrayList<>();
+
+    void pool(String node, String name, String reports) {
+      registered(node, "{}", "ONLINE");
+      pools.add(
+          yaml(
+              "{node_name: %s, storage_pool_name: %s, reports: [%s]}"
+                  .formatted(node, name, reports)));
+    }
+
     void registered(String name, String props, String status) {
       registered.add(
           yaml("{name: %s, props: %s, connection_status: %s}".formatted(name, props, status)));
@@ -394,7 +432,7 @@ class LinstorChecksTest {
               LinstorNode.of(List.copyOf(nodes), List.copyOf(satellites)),
               false,
               Optional.empty())
-          .with(registered);
+          .with(registered, pools);
     }
   }
 }

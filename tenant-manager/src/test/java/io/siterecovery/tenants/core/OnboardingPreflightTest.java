@@ -36,6 +36,7 @@ class OnboardingPreflightTest {
           LINSTOR,
           Optional.of(Duration.ZERO),
           AGENTS,
+          Set.of(),
           Linstor.UNKNOWN);
 
   @Test
@@ -149,6 +150,7 @@ class OnboardingPreflightTest {
             LINSTOR,
             Optional.empty(),
             AGENTS,
+            Set.of(),
             Linstor.UNKNOWN);
     assertThat(finding(evaluate(openshift), Check.VIRTUALIZATION).message())
         .isEqualTo("OpenShift Virtualization");
@@ -181,6 +183,7 @@ class OnboardingPreflightTest {
             LINSTOR,
             Optional.empty(),
             AGENTS,
+            Set.of(),
             Linstor.UNKNOWN);
     return finding(OnboardingPreflight.evaluate(site, null, "drbd-operator", NOW), Check.STORAGE);
   }
@@ -191,7 +194,8 @@ class OnboardingPreflightTest {
     Finding lost = linstor(List.of("a/b"), List.of(), List.of(), List.of());
     assertThat(lost.outcome()).isEqualTo(Outcome.WARNING);
     assertThat(lost.message()).endsWith("run the controller outside both sites").contains("(a/b)");
-    LinstorClass x = new LinstorClass("x", 2, new TreeMap<>(), true, true, List.of(), List.of());
+    LinstorClass x =
+        new LinstorClass("x", 2, new TreeMap<>(), true, true, List.of(), List.of(), List.of());
     Finding local = linstor(List.of(), List.of(x), List.of(), List.of());
     assertThat(local.message()).contains("allowRemoteVolumeAccess", "storage class x");
     Finding apart = linstor(List.of(), List.of(), List.of("a/satellite"), List.of("a/s2"));
@@ -236,6 +240,7 @@ class OnboardingPreflightTest {
         LINSTOR,
         Optional.of(Duration.ZERO),
         AGENTS,
+        Set.of(),
         linstor);
   }
 
@@ -251,6 +256,7 @@ class OnboardingPreflightTest {
             Set.of(),
             Optional.of(Duration.ofMinutes(-2)),
             List.of(new Agent("n1", NOW.minusSeconds(60), "9.2.21")),
+            Set.of(),
             Linstor.UNKNOWN);
     List<Finding> findings = evaluate(bare);
     for (Check check :
@@ -273,34 +279,6 @@ class OnboardingPreflightTest {
         .contains("on n2,", "check the node agent's log");
   }
 
-  @Test
-  void a_site_needs_one_node_with_drbd_9() {
-    Agent missing = new Agent("n2", NOW, Agent.NOT_LOADED);
-    Agent old = new Agent("n3", NOW, Agent.OLD);
-    assertThat(agents(missing, old))
-        .isEqualTo(
-            new Finding(
-                Check.AGENTS,
-                Outcome.WARNING,
-                "no node of this site can hold a replica; no DRBD kernel module on n2; DRBD 8.4 instead of DRBD 9 on n3: load DRBD 9 on the storage nodes"));
-    assertThat(agents(AGENTS.getFirst(), missing))
-        .isEqualTo(
-            new Finding(
-                Check.AGENTS, Outcome.OK, "2 reporting; DRBD 9.2.21; no DRBD kernel module on n2"));
-    assertThat(agents(AGENTS.getFirst(), old).outcome()).isEqualTo(Outcome.WARNING);
-  }
-
-  @Test
-  void a_drbd_version_with_known_faults_is_a_warning_that_says_why() {
-    Finding finding = agents(new Agent("n1", NOW, "9.3.4"));
-    assertThat(finding.outcome()).isEqualTo(Outcome.WARNING);
-    assertThat(finding.message()).contains("DRBD 9.3.4 can lose acknowledged writes", "9.3.5");
-  }
-
-  private static Finding agents(Agent... agents) {
-    return finding(evaluate(denied(List.of()).with(List.of(agents))), Check.AGENTS);
-  }
-
   private static Outcome version(String version) {
     Reachable reachable =
         new Reachable(
@@ -312,13 +290,23 @@ class OnboardingPreflightTest {
             LINSTOR,
             Optional.empty(),
             AGENTS,
+            Set.of(),
             Linstor.UNKNOWN);
     return outcome(evaluate(reachable), Check.VERSION);
   }
 
   private static Reachable denied(List<RequiredPermission> denied) {
     return new Reachable(
-        UID, "v1.34.1", GROUPS, OURS, denied, LINSTOR, Optional.empty(), AGENTS, Linstor.UNKNOWN);
+        UID,
+        "v1.34.1",
+        GROUPS,
+        OURS,
+        denied,
+        LINSTOR,
+        Optional.empty(),
+        AGENTS,
+        Set.of(),
+        Linstor.UNKNOWN);
   }
 
   private static List<Finding> evaluate(InspectionResult inspection) {

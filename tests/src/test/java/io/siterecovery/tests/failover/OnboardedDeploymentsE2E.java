@@ -162,6 +162,19 @@ class OnboardedDeploymentsE2E {
           dr: {name: there}
           namespaces: [git]
         """);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> api.get("/deployments/git").text().contains("PreflightPassed"));
+    assertThat(api.get("/deployments/git").at("/phase")).isEqualTo("Observing");
+    assertThat(api.get("/deployments/git").at("/message"))
+        .contains("here: drbd: DRBD 9.3.3 can lose acknowledged writes", "acceptedDrbdVersions");
+    assertThat(
+            api.call("PATCH", "/deployments/git", "{\"acceptedDrbdVersions\": [\"any\"]}").text())
+        .contains("such as 9.3.3");
+    assertThat(
+            api.call("PATCH", "/deployments/git", "{\"acceptedDrbdVersions\": [\"9.3.3\"]}")
+                .at("/acceptedDrbdVersions/0"))
+        .isEqualTo("9.3.3");
     api.untilPhase("git", "Active");
     asksForWhatIsAnothers();
     in.quorum.ok("delete", "pz", "git", "-n", "dr-git", "--timeout=300s");

@@ -111,6 +111,7 @@ final class OnboardedWorld implements AutoCloseable {
     ObjectNode request = JSON.createObjectNode().put("name", name);
     request.putArray("allowedCidrs").add("127.0.0.0/8");
     request.putArray("namespaces").add(name);
+    request.putArray("acceptedDrbdVersions").add("9.3.3");
     ObjectNode clusters = request.putObject("clusters");
     for (String role : List.of("primary", "dr")) {
       String kubeconfig =

@@ -62,7 +62,7 @@ class OnboardingE2E {
     assertThat(shown.at("/isolation")).isEqualTo("pooled");
     Answer preflight = api.get(PROD + "/preflight");
     assertThat(preflight.json().at("/passed").asBoolean()).as(preflight.text()).isTrue();
-    assertThat(preflight.text()).contains("3 reporting; DRBD").contains("KubeVirt");
+    assertThat(preflight.text()).contains("3 reporting", "DRBD 9.3.3 can lose", "KubeVirt");
     Answer page = api.get("/deployments?limit=1");
     assertThat(page.at("/items/0/name")).isEqualTo("prod");
     Answer next = api.get("/deployments?limit=1&continue=" + page.at("/continue"));

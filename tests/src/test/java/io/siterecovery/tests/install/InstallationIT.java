@@ -137,7 +137,7 @@ class InstallationIT {
     shell.type(installing.startingWith("bin/pgctl init").getFirst());
     String create =
         installing.startingWith("bin/pgctl deployment create").getFirst()
-            + " --allowed-cidrs 127.0.0.0/8";
+            + " --allowed-cidrs 127.0.0.0/8 --accept-drbd-version 9.3.3";
     assertThat(shell.refused(create))
         .contains(
             "cluster3 cannot pull the image "

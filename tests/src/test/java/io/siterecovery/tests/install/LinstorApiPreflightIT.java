@@ -76,7 +76,7 @@ class LinstorApiPreflightIT {
     assertThat(preflight("{}")).contains(UNCHECKED).doesNotContain("satellites ok");
     serve("quorum", "piraeus-datastore");
     assertThat(preflight("{}"))
-        .contains(CHECKED, "satellites ok: 1 online")
+        .contains(CHECKED, "satellites ok: 1 online", "needs the storage pool vms, which no node")
         .doesNotContain(UNCHECKED);
   }
 

@@ -161,7 +161,18 @@ class DrbdRouterIT extends WatchersScene {
   private void heartbeat(String topic, String node) throws Exception {
     AgentBeat heartbeat =
         new AgentBeat(
-            node, "inc", sequence, true, Instant.EPOCH, Map.of(), null, null, null, null, null);
+            node,
+            "inc",
+            sequence,
+            true,
+            Instant.EPOCH,
+            Map.of(),
+            null,
+            null,
+            null,
+            null,
+            null,
+            null);
     get(
         world
             .events

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.testfailover;
 import io.siterecovery.common.linstor.Pool;
 import io.siterecovery.common.linstor.PoolSpace;
 import io.siterecovery.common.linstor.Replica;
+import java.util.List;
 import java.util.Optional;
 
 /** Builds LINSTOR's objects from the values that the core's decisions read. */
@@ -21,7 +22,7 @@ public final class LinstorObjects {
   /** The core finds a pool by the key of its map, so the names do not matter. */
   public static Pool storagePool(
       boolean takesSnapshots, long freeKib, long totalKib, Optional<PoolSpace.Thin> thin) {
-    return new Pool("", "", false, takesSnapshots, freeKib, totalKib, thin);
+    return new Pool("", "", false, takesSnapshots, freeKib, totalKib, thin, List.of());
   }
 
   private LinstorObjects() {}

@@ -290,7 +290,8 @@ public final class Agent {
             module ? "Following" : "NoKernelModule",
             0L,
             Word.of(ActionSupport.ENABLED),
-            true);
+            true,
+            null);
     send(
         mine,
         node,
