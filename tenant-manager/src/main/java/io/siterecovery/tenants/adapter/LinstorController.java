@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads LINSTOR's nodes and storage pools from the controller that a ProtectionZone names, by the same route as a
- * test failover. Blocks, so call it on a virtual-thread context.
+ * Reads LINSTOR's nodes and storage pools from the controller that a ProtectionZone names, by the
+ * same route as a test failover. Blocks, so call it on a virtual-thread context.
  *
  * @param addresses the deployment's rules, which apply to a URL and to a site's API server
  */
@@ -45,7 +45,11 @@ public record LinstorController(Quorum quorum, Inspection inspection, AddressRul
    *
    * @param where {@code spec.linstor} of the ProtectionZone
    */
-  public List<JsonNode> list(String path, String deployment, JsonNode where, Function<SiteRole, Optional<SecretText>> kubeconfigs) {
+  public List<JsonNode> list(
+      String path,
+      String deployment,
+      JsonNode where,
+      Function<SiteRole, Optional<SecretText>> kubeconfigs) {
     try {
       if (isDenied(deployment, where)) {
         return List.of();
