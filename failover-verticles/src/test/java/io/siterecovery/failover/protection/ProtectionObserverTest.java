@@ -2,6 +2,7 @@ package io.siterecovery.failover.protection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
@@ -20,6 +21,7 @@ import io.siterecovery.model.ProtectionRequestSpec;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
+import io.siterecovery.platform.Tenant;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,27 @@ class ProtectionObserverTest {
     assertThat(ProtectionObserver.use(Set.of("root-drbd", "logs"), disks)).isEqualTo(Use.MIXED);
   }
 
+  @Test
+  void no_vm_is_put_on_drbd_until_the_deployment_has_passed_its_preflight() {
+    DeploymentServices services = services();
+    Tenant tenant = services.tenant();
+    view.apply(
+        new FactKey(
+            FactKey.QUORUM,
+            ResourceKind.PROTECTION_ZONE.qualified(),
+            tenant.namespace(),
+            tenant.name()),
+        resource(JsonNodeFactory.instance.objectNode().put("phase", "Observing")));
+    ProtectionObserver observer = new ProtectionObserver(services.ports(), view, services.views());
+    assertThat(
+            new EligibilityFacts(services.ports(), view, observer)
+                .validate(request(), List.of())
+                .faults())
+        .singleElement()
+        .asString()
+        .contains("has not passed its preflight");
+  }
+
   private static Volume switched(String claim) {
     Replica replica =
         new Replica("east", true, Optional.empty(), DrbdVolumeStatus.NONE, true, "", List.of());
@@ -60,23 +83,28 @@ class ProtectionObserverTest {
     view.apply(
         new FactKey("east", ResourceKind.VIRTUAL_MACHINE.qualified(), "shop", "db"),
         new VirtualMachineFact(meta(), null, strategy, List.of(), List.of(), shown, null));
-    DeploymentServices services =
-        SampleServices.of(
-            view,
-            SampleServices.answering(KubernetesApi.class, (_, _) -> null),
-            new Decisions.Core(),
-            new ManualTime(Instant.EPOCH));
-    return new ProtectionObserver(services.ports(), view, services.views())
-        .isStarting(
-            new ObservedRequest(
-                "order",
-                new CustomResourceFact(
-                    meta(),
-                    List.of(),
-                    JsonNodeFactory.instance.objectNode(),
-                    JsonNodeFactory.instance.objectNode()),
-                new ProtectionRequestSpec("db", "shop", "east"),
-                ProtectionRequestStatus.NONE));
+    DeploymentServices services = services();
+    return new ProtectionObserver(services.ports(), view, services.views()).isStarting(request());
+  }
+
+  private DeploymentServices services() {
+    return SampleServices.of(
+        view,
+        SampleServices.answering(KubernetesApi.class, (_, _) -> null),
+        new Decisions.Core(),
+        new ManualTime(Instant.EPOCH));
+  }
+
+  private static ObservedRequest request() {
+    return new ObservedRequest(
+        "order",
+        resource(JsonNodeFactory.instance.objectNode()),
+        new ProtectionRequestSpec("db", "shop", "east"),
+        ProtectionRequestStatus.NONE);
+  }
+
+  private static CustomResourceFact resource(JsonNode status) {
+    return new CustomResourceFact(meta(), List.of(), JsonNodeFactory.instance.objectNode(), status);
   }
 
   private static ObjectMeta meta() {
