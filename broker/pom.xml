@@ -6,6 +6,7 @@
   <name>Site Recovery :: broker</name>
   <description>The included Kafka broker, which sets up its own TLS, users and ACLs</description>
   <dependencies>
+    <dependency><groupId>io.siterecovery</groupId><artifactId>resource-model</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId></dependency>

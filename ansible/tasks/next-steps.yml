@@ -6,7 +6,7 @@
   vars:
     kubectl: kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }}
     ingress: "{{ console.settings.ingress | default({}) }}"
-    published: "{{ 'https' if ingress.tlsSecret | default('') else 'http' }}://{{ ingress.host | default('') }}"
+    published: "{{ 'https' if ingress.tlsSecret | default('') or not console.settings.allowPlainHttp | default(false) else 'http' }}://{{ ingress.host | default('') }}"
     forwarded: >-
       {{ 'https' if console.settings.certificateSecret | default('') else 'http' }}://localhost:8080, while you run:
       {{ kubectl }} port-forward service/{{ console.settings.name }} 8080

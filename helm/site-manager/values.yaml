@@ -5,7 +5,7 @@ imagePullSecrets: []
 name: site-manager
 
 api:
-  url: http://tenant-manager:8080
+  url: https://tenant-manager:8080
   caSecret: ""
 
 oidc:
@@ -19,6 +19,7 @@ oidc:
 sites: []
 
 certificateSecret: ""
+allowPlainHttp: false
 image:
   repository: site-recovery/site-manager
   tag: ""

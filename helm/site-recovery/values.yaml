@@ -68,6 +68,7 @@ tolerations: []
 
 networkPolicy:
   enabled: true
+  metricsNamespaces: []
 
 monitoring:
   objects: IfPresent

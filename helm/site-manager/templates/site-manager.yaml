@@ -1,5 +1,15 @@
 {{- $name := .Values.name | default "site-manager" }}
-{{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.certificateSecret) }}
+{{- /* The tenant-manager creates the Secrets siterecovery-*. */}}
+{{- $issued := not (or .Values.certificateSecret .Values.allowPlainHttp) }}
+{{- $certificate := ternary "siterecovery-console-tls" .Values.certificateSecret $issued }}
+{{- $scheme := ternary "HTTP" "HTTPS" (empty $certificate) }}
+{{- /* The Service tenant-manager serves only TLS, and no public CA signs its name. */}}
+{{- $url := .Values.api.url }}
+{{- $ca := .Values.api.caSecret }}
+{{- if regexMatch "^https?://tenant-manager(\\.[^.]+(\\.svc(\\.cluster\\.local)?)?)?:8080/?$" $url }}
+{{- $url = replace "http://" "https://" $url }}
+{{- $ca = $ca | default "siterecovery-ca" }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -48,11 +58,21 @@ spec:
               drop: [ALL]
           env:
             - name: SITE_RECOVERY_API_URL
-              value: {{ .Values.api.url | quote }}
+              value: {{ $url | quote }}
+            - name: SITE_RECOVERY_HTTP_HOST
+              {{- if $issued }}
+              valueFrom:
+                fieldRef: {fieldPath: status.podIP}
+            # kubectl port-forward is encrypted up to this address, and a browser would not trust the certificate.
+            - name: SITE_RECOVERY_HTTP_LOOPBACK_HOST
+              value: 127.0.0.1
+              {{- else }}
+              value: 0.0.0.0
+              {{- end }}
             # Directory with this cluster's CA certificate. The API server's address comes from the pod's environment.
             - name: SITE_RECOVERY_QUORUM_KUBECONFIG
               value: /etc/site-recovery/quorum
-            {{- if .Values.api.caSecret }}
+            {{- if $ca }}
             - name: SITE_RECOVERY_API_CA_FILE
               value: /etc/site-recovery/api/ca.crt
             {{- end }}
@@ -83,7 +103,7 @@ spec:
             {{- end }}
             {{- end }}
             {{- end }}
-            {{- if .Values.certificateSecret }}
+            {{- if $certificate }}
             - name: SITE_RECOVERY_HTTP_CERTIFICATE_FILE
               value: /etc/site-recovery/certificate/tls.crt
             - name: SITE_RECOVERY_HTTP_KEY_FILE
@@ -105,13 +125,13 @@ spec:
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
             - {name: quorum, mountPath: /etc/site-recovery/quorum, readOnly: true}
-            {{- if .Values.api.caSecret }}
+            {{- if $ca }}
             - {name: api, mountPath: /etc/site-recovery/api, readOnly: true}
             {{- end }}
             {{- if .Values.oidc.caSecret }}
             - {name: oidc, mountPath: /etc/site-recovery/oidc, readOnly: true}
             {{- end }}
-            {{- if .Values.certificateSecret }}
+            {{- if $certificate }}
             - {name: certificate, mountPath: /etc/site-recovery/certificate, readOnly: true}
             {{- end }}
       volumes:
@@ -119,17 +139,17 @@ spec:
           emptyDir: {sizeLimit: 64Mi}
         - name: quorum
           configMap: {name: kube-root-ca.crt}
-        {{- if .Values.api.caSecret }}
+        {{- if $ca }}
         - name: api
-          secret: {secretName: {{ .Values.api.caSecret }}}
+          secret: {secretName: {{ $ca }}}
         {{- end }}
         {{- if .Values.oidc.caSecret }}
         - name: oidc
           secret: {secretName: {{ .Values.oidc.caSecret }}}
         {{- end }}
-        {{- if .Values.certificateSecret }}
+        {{- if $certificate }}
         - name: certificate
-          secret: {secretName: {{ .Values.certificateSecret }}}
+          secret: {secretName: {{ $certificate }}}
         {{- end }}
 ---
 apiVersion: v1
@@ -141,7 +161,7 @@ metadata:
 spec:
   selector: {{- include "site-manager.selector" . | nindent 4 }}
   ports:
-    - {name: http, port: 8080, targetPort: http{{ if .Values.certificateSecret }}, appProtocol: https{{ end }}}
+    - {name: http, port: 8080, targetPort: http{{ if $certificate }}, appProtocol: https{{ end }}}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -191,9 +211,16 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "site-manager.labels" . | nindent 4 }}
   {{- $annotations := deepCopy (.Values.ingress.annotations | default dict) }}
-  {{- if .Values.certificateSecret }}
+  {{- if $certificate }}
   {{- /* Ingress controllers use plain HTTP to the pod by default. */}}
   {{- $annotations = merge $annotations (dict "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS" "route.openshift.io/termination" "reencrypt") }}
+  {{- end }}
+  {{- if $issued }}
+  {{- $annotations = merge $annotations (dict
+    "nginx.ingress.kubernetes.io/proxy-ssl-secret" (printf "%s/%s" .Release.Namespace $certificate)
+    "nginx.ingress.kubernetes.io/proxy-ssl-name" "site-manager"
+    "nginx.ingress.kubernetes.io/proxy-ssl-verify" "on"
+    "route.openshift.io/destination-ca-certificate-secret" $certificate) }}
   {{- end }}
   {{- with $annotations }}
   annotations:
@@ -215,9 +242,12 @@ spec:
               service:
                 name: {{ $name }}
                 port: {name: http}
-  {{- if .Values.ingress.tlsSecret }}
+  {{- /* Without a Secret, the controller uses its default certificate. OpenShift does so for the annotation alone. */}}
+  {{- if or .Values.ingress.tlsSecret (not (or .Values.allowPlainHttp (.Capabilities.APIVersions.Has "route.openshift.io/v1"))) }}
   tls:
     - hosts: [{{ .Values.ingress.host }}]
-      secretName: {{ .Values.ingress.tlsSecret }}
+      {{- with .Values.ingress.tlsSecret }}
+      secretName: {{ . }}
+      {{- end }}
   {{- end }}
 {{- end }}

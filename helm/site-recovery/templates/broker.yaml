@@ -125,7 +125,7 @@ metadata:
   name: siterecovery-broker
   namespace: {{ .Release.Namespace | quote }}
 rules:
-  # RBAC cannot restrict create to names.
+  # RBAC cannot restrict create to names; the policy below does.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [create]
@@ -149,6 +149,33 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: siterecovery-broker}
 subjects:
   - {kind: ServiceAccount, name: siterecovery-broker, namespace: {{ .Release.Namespace | quote }}}
+---
+# Kubernetes fills a Secret of another type with the token of any ServiceAccount in the namespace.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: broker-secrets.siterecovery.trilio.io
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [secrets]}
+  matchConditions:
+    - name: by-the-broker
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:siterecovery-broker'
+  validations:
+    - expression: >-
+        object.type == 'Opaque' &&
+        object.metadata.name in {{ list "broker-ca" "broker-connection" .Values.controlPlane.kafkaSecret .Values.tenantManager.kafkaSecret | toJson }}
+      message: The broker may create only its own Secrets, with the type Opaque.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: broker-secrets.siterecovery.trilio.io
+spec:
+  policyName: broker-secrets.siterecovery.trilio.io
+  validationActions: [Deny]
 ---
 # Without a load balancer, the sites connect to the nodes.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -16,10 +16,12 @@ spec:
     - port: http
       # Critical alerts are due within a minute.
       interval: 15s
-      {{- if and (eq $component "tenant-manager") $.Values.tenantManager.certificateSecret }}
+      {{- if eq $component "tenant-manager" }}
       scheme: https
-      # Prometheus scrapes pod IPs, which are not in the certificate.
-      tlsConfig: {insecureSkipVerify: true}
+      # For this name, the API shows a certificate from its own CA even if certificateSecret is set.
+      tlsConfig:
+        serverName: tenant-manager.site-recovery.internal
+        ca: {secret: {name: siterecovery-ca, key: ca.crt}}
       {{- end }}
 {{- end }}
 {{- end }}

@@ -16,6 +16,15 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     - ports: [{protocol: TCP, port: 8080}]
+      {{- if eq $component "control-plane" }}
+      # Its metrics name the groups of all tenants, and need no login. A kubelet can always reach its own pods.
+      from:
+        - namespaceSelector:
+            matchExpressions:
+              - key: kubernetes.io/metadata.name
+                operator: In
+                values: {{ concat (list $.Release.Namespace "monitoring" "openshift-user-workload-monitoring") ($.Values.networkPolicy.metricsNamespaces | default list) | toJson }}
+      {{- end }}
     {{- if eq $component "broker" }}
     - ports: [{protocol: TCP, port: 9093}, {protocol: TCP, port: 9094}]
     {{- end }}

@@ -1,5 +1,4 @@
 {{- $this := dict "root" . "component" "tenant-manager" "image" .Values.tenantManager.image "kafkaSecret" .Values.tenantManager.kafkaSecret }}
-{{- $scheme := ternary "HTTP" "HTTPS" (empty .Values.tenantManager.certificateSecret) }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -31,8 +30,11 @@ spec:
       containers:
         - name: tenant-manager
           image: {{ include "site-recovery.image" $this }}
+          args: [--issue-certificates]
           securityContext: {{- include "site-recovery.containerSecurity" . | nindent 12 }}
           env: {{- include "site-recovery.settings" $this | nindent 12 }}
+            - name: SITE_RECOVERY_HTTP_HOST
+              value: 0.0.0.0
             - name: SITE_RECOVERY_NAMESPACE
               value: {{ .Release.Namespace | quote }}
             - name: SITE_RECOVERY_KAFKA_REPLICATION
@@ -51,15 +53,15 @@ spec:
             requests: {cpu: {{ .Values.tenantManager.cpu }}, memory: {{ .Values.tenantManager.memory }}}
             limits: {memory: {{ .Values.tenantManager.memory }}}
           startupProbe:
-            httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}
+            httpGet: {path: /healthz, port: http, scheme: HTTPS}
             periodSeconds: 2
             failureThreshold: 60
           livenessProbe:
-            httpGet: {path: /healthz, port: http, scheme: {{ $scheme }}}
+            httpGet: {path: /healthz, port: http, scheme: HTTPS}
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}
+            httpGet: {path: /readyz, port: http, scheme: HTTPS}
             timeoutSeconds: 5
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
@@ -85,4 +87,4 @@ metadata:
 spec:
   selector: {{- include "site-recovery.selector" $this | nindent 4 }}
   ports:
-    - {name: http, port: 8080, targetPort: http{{ if .Values.tenantManager.certificateSecret }}, appProtocol: https{{ end }}}
+    - {name: http, port: 8080, targetPort: http, appProtocol: https}

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import io.siterecovery.common.PemCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,7 +54,7 @@ public final class Broker {
             ? cluster.siteAddress(setting("HOST_IP"), LOAD_BALANCER_WAIT)
             : SiteAddress.given(given);
     String internal = "broker." + cluster.namespace() + ".svc";
-    Certificate authority = cluster.authority();
+    PemCertificate authority = cluster.authority();
     List<PlatformUser> users =
         List.of(
             cluster.user(

@@ -1,5 +1,6 @@
 package io.siterecovery.broker;
 
+import io.siterecovery.common.PemCertificate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -55,7 +56,7 @@ final class KafkaServer {
    * @param internalName the name of the Service for clients in this cluster
    */
   static KafkaServer start(
-      Path data, String host, String internalName, SiteAddress sites, Certificate certificate)
+      Path data, String host, String internalName, SiteAddress sites, PemCertificate certificate)
       throws Exception {
     String login =
         "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%1$s\" password=\"%2$s\" user_%1$s=\"%2$s\";"
@@ -104,7 +105,8 @@ final class KafkaServer {
     return new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
   }
 
-  private static void secure(Map<String, Object> settings, String login, Certificate certificate) {
+  private static void secure(
+      Map<String, Object> settings, String login, PemCertificate certificate) {
     settings.put(
         "listener.security.protocol.map",
         "INTERNAL:SASL_SSL,SITES:SASL_SSL,LOCAL:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");

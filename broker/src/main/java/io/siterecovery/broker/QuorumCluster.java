@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientTimeoutException;
 import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.siterecovery.common.PemCertificate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -61,11 +62,12 @@ record QuorumCluster(KubernetesClient client, String namespace) {
     return SiteAddress.ofNodePort(service.require(), client.nodes().list().getItems(), ownNode);
   }
 
-  Certificate authority() throws IOException, GeneralSecurityException {
-    Certificate fresh = Certificate.newAuthority();
+  PemCertificate authority() throws IOException, GeneralSecurityException {
+    PemCertificate fresh = PemCertificate.newAuthority("Site Recovery broker CA");
     Map<String, String> stored =
         readOrCreate(AUTHORITY, Map.of("ca.crt", fresh.certificate(), "ca.key", fresh.key()));
-    return new Certificate(entry(stored, AUTHORITY, "ca.crt"), entry(stored, AUTHORITY, "ca.key"));
+    return new PemCertificate(
+        entry(stored, AUTHORITY, "ca.crt"), entry(stored, AUTHORITY, "ca.key"));
   }
 
   /** Uses the Secret's name and password if it exists, for example from an earlier Kafka. */
@@ -76,7 +78,7 @@ record QuorumCluster(KubernetesClient client, String namespace) {
         entry(stored, secret, "user"), entry(stored, secret, "password"), rights);
   }
 
-  void publish(Certificate authority, String internal, SiteAddress sites) {
+  void publish(PemCertificate authority, String internal, SiteAddress sites) {
     Map<String, String> entries = new HashMap<>();
     entries.put("ca.crt", authority.certificate());
     entries.put("internal", internal);

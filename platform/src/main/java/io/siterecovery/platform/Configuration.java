@@ -116,11 +116,13 @@ public record Configuration(
   public static Configuration load(Map<String, String> environment, @Nullable Path file)
       throws Faulty {
     Values values = new Values(environment, file == null ? new Properties() : read(file));
+    Certificate certificate = values.certificate();
+    String host = values.text(Setting.HTTP_HOST);
     Configuration configuration =
         new Configuration(
             values.quorum(),
             values.kafka(),
-            values.text(Setting.HTTP_HOST),
+            host.isEmpty() ? (certificate == null ? "127.0.0.1" : "0.0.0.0") : host,
             values.number(Setting.HTTP_PORT, 0, 65_535),
             Duration.ofMillis(values.number(Setting.KUBERNETES_DEADLINE_MS, 100, 60_000)),
             Duration.ofSeconds(values.number(Setting.STOP_TIMEOUT_SECONDS, 1, 600)),
@@ -130,7 +132,7 @@ public record Configuration(
                 values.number(Setting.API_REQUESTS_PER_SECOND, 1, 100_000),
                 values.number(Setting.KAFKA_REPLICATION, 1, 15),
                 values.ranges(Setting.FORBIDDEN_CIDRS),
-                values.certificate()));
+                certificate));
     if (!values.faults.isEmpty()) {
       throw new Faulty(values.faults);
     }

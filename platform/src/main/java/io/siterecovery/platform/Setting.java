@@ -25,11 +25,13 @@ public enum Setting {
   KAFKA_DELIVERY_TIMEOUT_SECONDS(
       "120",
       "how long a record is retried while the brokers are unavailable before the write fails"),
-  HTTP_HOST("0.0.0.0", "listen address for `/healthz`, `/readyz` and `/metrics`"),
+  HTTP_HOST(
+      "",
+      "listen address; if empty, `127.0.0.1`, or all addresses if a certificate is set. The control plane's image sets `0.0.0.0`"),
   HTTP_PORT("8080", "listen port; 0 picks a free port and logs it"),
   HTTP_CERTIFICATE_FILE(
       "",
-      "PEM file with the onboarding API's certificate chain (tenant-manager); reloaded every hour; if empty, the API uses plain HTTP"),
+      "PEM file with the onboarding API's certificate chain (tenant-manager); reloaded every hour; if empty, the API uses plain HTTP, unless it runs with `--issue-certificates`"),
   HTTP_KEY_FILE("", "PEM file with that certificate's private key"),
   KUBERNETES_DEADLINE_MS("5000", "timeout for each Kubernetes API call, in milliseconds"),
   STOP_TIMEOUT_SECONDS("10", "how long to wait for a graceful shutdown before exiting"),

@@ -33,6 +33,17 @@ class ConfigurationTest {
   }
 
   @Test
+  void plain_http_stays_on_loopback_unless_an_address_is_set() throws Exception {
+    Map<String, String> environment = new HashMap<>(MIN);
+    assertThat(Configuration.load(environment).httpHost()).isEqualTo("127.0.0.1");
+    environment.put("SITE_RECOVERY_HTTP_CERTIFICATE_FILE", "/tls.crt");
+    environment.put("SITE_RECOVERY_HTTP_KEY_FILE", "/tls.key");
+    assertThat(Configuration.load(environment).httpHost()).isEqualTo("0.0.0.0");
+    environment.put("SITE_RECOVERY_HTTP_HOST", "192.0.2.1");
+    assertThat(Configuration.load(environment).httpHost()).isEqualTo("192.0.2.1");
+  }
+
+  @Test
   void the_environment_wins_over_the_file() throws Exception {
     Path file =
         Files.writeString(

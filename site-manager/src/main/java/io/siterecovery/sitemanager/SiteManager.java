@@ -95,7 +95,7 @@ final class SiteManager extends VerticleBase {
             Exchanges.refuse(context, 400, "the URL is malformed; write a literal % as %25"));
     served =
         router.getRoutes().stream().map(route -> route.methods() + " " + route.getPath()).toList();
-    HttpServer server = await(listen(router));
+    HttpServer server = listen(router);
     port = server.actualPort();
     LOG.atInfo().addKeyValue("port", port).log("site manager started");
     return Future.succeededFuture();
@@ -146,28 +146,39 @@ final class SiteManager extends VerticleBase {
     }
   }
 
-  private Future<HttpServer> listen(Router router) {
-    HttpServerOptions options =
-        new HttpServerOptions()
-            .setMaxHeaderSize(MAX_HEADER_BYTES)
-            .setCompressionSupported(true)
-            .setIdleTimeout(120);
+  private HttpServer listen(Router router) {
     Certificate files = settings.certificate();
-    if (files != null) {
-      // Browsers use HTTP/2 with TLS only. Without it, a browser has six connections.
-      new ServedCertificate(files).on(options).setUseAlpn(true);
-    } else {
-      LOG.warn("no certificate configured; tokens are sent over plain HTTP");
+    if (files == null) {
+      LOG.atWarn()
+          .addKeyValue("host", settings.httpHost())
+          .log("no certificate configured; serving plain HTTP");
+      return listen(router, options(), settings.httpHost(), settings.httpPort());
     }
-    Future<HttpServer> listening =
-        vertx
-            .createHttpServer(options)
-            .requestHandler(router)
-            .listen(settings.httpPort(), settings.httpHost());
-    return files == null
-        ? listening
-        : listening.onSuccess(
-            server -> new ServedCertificate(files).reloadPeriodically(vertx, server));
+    ServedCertificate certificate = new ServedCertificate(files);
+    // Browsers use HTTP/2 with TLS only. Without it, a browser has six connections.
+    HttpServer server =
+        listen(
+            router,
+            certificate.on(options()).setUseAlpn(true),
+            settings.httpHost(),
+            settings.httpPort());
+    certificate.reloadPeriodically(vertx, server);
+    String loopback = settings.loopbackHost();
+    if (loopback != null) {
+      listen(router, options(), loopback, server.actualPort());
+    }
+    return server;
+  }
+
+  private HttpServer listen(Router router, HttpServerOptions options, String host, int atPort) {
+    return await(vertx.createHttpServer(options).requestHandler(router).listen(atPort, host));
+  }
+
+  private static HttpServerOptions options() {
+    return new HttpServerOptions()
+        .setMaxHeaderSize(MAX_HEADER_BYTES)
+        .setCompressionSupported(true)
+        .setIdleTimeout(120);
   }
 
   /** Rejects cross-origin writes, which would act on behalf of a logged-in user (CSRF). */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param api address of the onboarding API, without a path
  * @param apiAuthority PEM file; absent: the authorities that the JDK trusts
+ * @param loopbackHost where plain HTTP is served too, for {@code kubectl port-forward}
  * @param certificate absent: plain HTTP, for a sandbox or behind a TLS proxy
  * @param issuer absent if users log in with a token only
  * @param sites workload clusters that users can log in to, by cluster ID
@@ -27,12 +28,14 @@ record SiteManagerSettings(
     Kubeconfig quorum,
     String httpHost,
     int httpPort,
+    @Nullable String loopbackHost,
     @Nullable Certificate certificate,
     OidcLogin.@Nullable Issuer issuer,
     Map<String, SiteAddress> sites) {
 
   static final String API_URL = "SITE_RECOVERY_API_URL";
   static final String API_CA_FILE = "SITE_RECOVERY_API_CA_FILE";
+  private static final String LOOPBACK_HOST = "SITE_RECOVERY_HTTP_LOOPBACK_HOST";
   private static final String POD_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
   /**
@@ -48,15 +51,19 @@ record SiteManagerSettings(
           Setting.QUORUM_KUBECONFIG.environmentVariable() + " is required");
     }
     Path quorum = Path.of(kubeconfig.isEmpty() ? POD_ACCOUNT : kubeconfig);
+    Certificate certificate =
+        certificate(
+            file(text(environment, Setting.HTTP_CERTIFICATE_FILE)),
+            file(text(environment, Setting.HTTP_KEY_FILE)));
+    String host = text(environment, Setting.HTTP_HOST);
     return new SiteManagerSettings(
         api(environment.getOrDefault(API_URL, "")),
         file(environment.getOrDefault(API_CA_FILE, "")),
         QuorumAccess.read(quorum, environment),
-        text(environment, Setting.HTTP_HOST),
+        host.isEmpty() ? (certificate == null ? "127.0.0.1" : "0.0.0.0") : host,
         port(text(environment, Setting.HTTP_PORT)),
-        certificate(
-            file(text(environment, Setting.HTTP_CERTIFICATE_FILE)),
-            file(text(environment, Setting.HTTP_KEY_FILE))),
+        loopback(environment.getOrDefault(LOOPBACK_HOST, "")),
+        certificate,
         issuer(environment),
         SiteAddress.parse(environment.getOrDefault(SiteAddress.SETTING, "")));
   }
@@ -103,6 +110,14 @@ record SiteManagerSettings(
               + " is required: set it to the onboarding API's URL, for example https://tenant-manager:8080");
     }
     return URI.create(text.replaceFirst("/$", ""));
+  }
+
+  private static @Nullable String loopback(String text) {
+    if (!text.matches("|127(\\.\\d{1,3}){3}|::1")) {
+      throw new IllegalArgumentException(
+          LOOPBACK_HOST + " must be a loopback address, for example 127.0.0.1");
+    }
+    return text.isEmpty() ? null : text;
   }
 
   private static int port(String text) {

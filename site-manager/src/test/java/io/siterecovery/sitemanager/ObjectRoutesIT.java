@@ -77,7 +77,8 @@ class ObjectRoutesIT {
         Map.of("id-east", new SiteAddress(address.resolve("/east/"), ""));
     SiteManager manager =
         new SiteManager(
-            new SiteManagerSettings(address, null, quorum, "127.0.0.1", 0, null, null, sites));
+            new SiteManagerSettings(
+                address, null, quorum, "127.0.0.1", 0, null, null, null, sites));
     vertx
         .deployVerticle(
             manager, new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))

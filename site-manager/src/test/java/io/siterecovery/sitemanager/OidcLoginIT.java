@@ -78,7 +78,8 @@ class OidcLoginIT {
             null);
     SiteManager manager =
         new SiteManager(
-            new SiteManagerSettings(address, null, quorum, "127.0.0.1", 0, null, client, Map.of()));
+            new SiteManagerSettings(
+                address, null, quorum, "127.0.0.1", 0, null, null, client, Map.of()));
     vertx
         .deployVerticle(
             manager, new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))

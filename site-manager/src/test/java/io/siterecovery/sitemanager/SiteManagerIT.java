@@ -94,6 +94,7 @@ class SiteManagerIT {
                 "127.0.0.1",
                 0,
                 null,
+                null,
                 new OidcLogin.Issuer(
                     address.resolve("/issuer/"),
                     "site-manager",

@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -74,7 +73,6 @@ public final class ApiServer {
   private final ServerClock clock = new ServerClock(Clock.systemUTC());
 
   private final Duration timeout;
-  private final Map<String, String> headers;
 
   /**
    * Does not connect until the first request.
@@ -83,29 +81,12 @@ public final class ApiServer {
    * @param timeout the timeout for each request
    */
   public ApiServer(String name, Config access, Duration timeout) {
-    this(name, access, timeout, "", Map.of());
-  }
-
-  private ApiServer(
-      String name, Config access, Duration timeout, String prefix, Map<String, String> headers) {
-    this.headers = headers;
     this.name = name;
     this.access = access;
     this.timeout = timeout;
-    this.address = URI.create(access.getMasterUrl().replaceFirst("/$", "") + prefix);
+    this.address = URI.create(access.getMasterUrl().replaceFirst("/$", ""));
     this.proxy = Proxies.of(address, access.getHttpsProxy(), System.getenv());
     this.transport = new Transport(access, proxy);
-  }
-
-  /**
-   * A client for a server behind this API server's proxy.
-   *
-   * @param prefix the path that leads to it
-   * @param headers are added to each request
-   */
-  public ApiServer behindProxy(
-      String name, String prefix, Map<String, String> headers, Duration timeout) {
-    return new ApiServer(name, access, timeout, prefix, headers);
   }
 
   public String name() {
@@ -270,10 +251,9 @@ public final class ApiServer {
       String method, String path, @Nullable JsonNode body, Duration readTimeout, String accept)
       throws IOException {
     HttpClient client = transport.client(method, readTimeout);
-    HttpRequest.Builder builder = client.newHttpRequestBuilder();
-    headers.forEach(builder::header);
     HttpRequest request =
-        builder
+        client
+            .newHttpRequestBuilder()
             .uri(address + path)
             .method(method, body == null ? null : JSON, body == null ? null : body.toString())
             .header("Accept", accept)

@@ -3,12 +3,14 @@ package io.siterecovery.pgctl.deployment;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.Config;
+import io.siterecovery.common.OnboardingTls;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cli.Poll;
 import io.siterecovery.pgctl.cluster.Addresses;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.PortForward;
 import io.siterecovery.pgctl.cluster.TextFile;
 import io.siterecovery.pgctl.cluster.UserKubeconfig;
 import io.siterecovery.pgctl.connection.Connection;
@@ -16,7 +18,6 @@ import io.siterecovery.pgctl.connection.Settings;
 import io.siterecovery.pgctl.connection.Site.Role;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -118,17 +119,27 @@ final class Onboarding {
 
   private ApiServer throughApiServer() {
     Installation quorum = installation();
-    JsonNode service = quorum.find(ResourceKind.SERVICE, SERVICE).orElseThrow(this::notInstalled);
-    String scheme = service.at("/spec/ports/0/appProtocol").asText("http");
-    return quorum
-        .api()
-        .behindProxy(
-            NAME,
-            quorum.path(ResourceKind.SERVICE, scheme + ":" + SERVICE + ":http")
-                + "/proxy"
-                + VERSION,
-            Map.of("Site-Recovery-Authorization", "Bearer " + token()),
-            TIMEOUT);
+    if (quorum.find(ResourceKind.SERVICE, SERVICE).isEmpty()) {
+      throw notInstalled();
+    }
+    Config access = PortForward.toService(quorum.api(), quorum.namespace(), SERVICE, "http");
+    JsonNode authority =
+        quorum
+            .find(ResourceKind.SECRET, OnboardingTls.CA_SECRET)
+            .orElseThrow(
+                () ->
+                    Failure.configuration(
+                        "cannot verify the onboarding API, because %s has no Secret %s/%s. Upgrade the site-recovery chart, or restart the Deployment %s if the Secret was deleted"
+                            .formatted(
+                                quorum.api().name(),
+                                quorum.namespace(),
+                                OnboardingTls.CA_SECRET,
+                                SERVICE)));
+    access.setMasterUrl(access.getMasterUrl() + VERSION);
+    access.setTlsServerName(OnboardingTls.SERVER_NAME);
+    access.setCaCertData(Installation.entry(authority, OnboardingTls.CA_ENTRY));
+    access.setOauthToken(token());
+    return new ApiServer(NAME, access, TIMEOUT);
   }
 
   private Failure notInstalled() {

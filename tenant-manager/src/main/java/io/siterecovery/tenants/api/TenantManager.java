@@ -8,6 +8,8 @@ import io.github.bucket4j.TimeMeter;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.siterecovery.common.OnboardingTls;
+import io.siterecovery.common.PemCertificate;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.platform.AddressRules;
 import io.siterecovery.platform.Configuration;
@@ -19,6 +21,7 @@ import io.siterecovery.platform.kubernetes.kubeconfig.QuorumAccess;
 import io.siterecovery.tenants.adapter.AgentHeartbeats;
 import io.siterecovery.tenants.adapter.DeletionEvents;
 import io.siterecovery.tenants.adapter.Inspection;
+import io.siterecovery.tenants.adapter.IssuedCertificates;
 import io.siterecovery.tenants.adapter.KafkaAccess;
 import io.siterecovery.tenants.adapter.Quorum;
 import io.siterecovery.tenants.adapter.RunningInstances;
@@ -31,17 +34,23 @@ import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.io.InputStream;
+import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,22 +64,27 @@ public final class TenantManager extends VerticleBase {
 
   private static final String HELP =
       """
-      Usage: tenant-manager [-h]
+      Usage: tenant-manager [-h] [--issue-certificates]
       Serves the onboarding API, and creates, validates and removes deployments on a
       quorum cluster.
       Settings are read from SITE_RECOVERY_* environment variables and from the file
       specified by SITE_RECOVERY_CONFIG_FILE.
-        -h, --help   show this help and exit
+        -h, --help             show this help and exit
+        --issue-certificates   keep a CA in Secrets, and serve TLS with a certificate
+                               from it, as the chart does
       """;
 
   private final Configuration configuration;
   private final Kubeconfig quorumKubeconfig;
+  private final boolean issuesCertificates;
   private final PrometheusMeterRegistry metrics =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Clock clock = Clock.systemUTC();
   private final Deque<Runnable> stopActions = new ArrayDeque<>();
 
-  private TenantManager(Configuration configuration, Kubeconfig quorumKubeconfig) {
+  private TenantManager(
+      Configuration configuration, Kubeconfig quorumKubeconfig, boolean issuesCertificates) {
+    this.issuesCertificates = issuesCertificates;
     this.configuration = configuration;
     this.quorumKubeconfig = quorumKubeconfig;
   }
@@ -85,7 +99,8 @@ public final class TenantManager extends VerticleBase {
       Kubeconfig kubeconfig = QuorumAccess.read(configuration.quorumKubeconfig(), System.getenv());
       Vertx vertx = Vertx.vertx();
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(vertx, configuration), "stop"));
-      deploy(vertx, configuration, kubeconfig).await();
+      deploy(vertx, configuration, kubeconfig, List.of(args).contains("--issue-certificates"))
+          .await();
     } catch (Configuration.Faulty | Kubeconfig.Refused | IOException | RuntimeException e) {
       LOG.atError().addKeyValue("reason", e.getMessage()).log("cannot start");
       System.exit(2);
@@ -94,9 +109,12 @@ public final class TenantManager extends VerticleBase {
 
   /** Completes when the API accepts requests. */
   public static Future<?> deploy(
-      Vertx vertx, Configuration configuration, Kubeconfig quorumKubeconfig) {
+      Vertx vertx,
+      Configuration configuration,
+      Kubeconfig quorumKubeconfig,
+      boolean issuesCertificates) {
     return vertx.deployVerticle(
-        new TenantManager(configuration, quorumKubeconfig),
+        new TenantManager(configuration, quorumKubeconfig, issuesCertificates),
         new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD));
   }
 
@@ -110,7 +128,7 @@ public final class TenantManager extends VerticleBase {
   }
 
   @Override
-  public Future<?> start() throws IOException {
+  public Future<?> start() throws IOException, GeneralSecurityException {
     new JvmMemoryMetrics().bindTo(metrics);
     KubernetesCluster quorum =
         KubernetesCluster.of(
@@ -121,6 +139,10 @@ public final class TenantManager extends VerticleBase {
     DeletionEvents deletions =
         new DeletionEvents(quorum, configuration.onboarding().namespace(), clock);
     Quorum quorumCluster = new Quorum(quorum, deletions);
+    PemCertificate issued =
+        issuesCertificates
+            ? new IssuedCertificates(quorumCluster, configuration.onboarding().namespace()).ensure()
+            : null;
     KafkaAccess access =
         new KafkaAccess(
             vertx, configuration.kafka(), configuration.onboarding().kafkaReplication(), deletions);
@@ -177,20 +199,32 @@ public final class TenantManager extends VerticleBase {
                     callers,
                     new CallerRateLimiter(requestsPerSecond, TimeMeter.SYSTEM_NANOTIME))
                 .router(vertx));
-    HttpServer server = await(serve(router));
+    HttpServer server = await(serve(router, issued));
     LOG.atInfo().addKeyValue("port", server.actualPort()).log("tenant manager started");
     return Future.succeededFuture();
   }
 
-  private Future<HttpServer> serve(Router router) {
+  private Future<HttpServer> serve(Router router, @Nullable PemCertificate issued) {
     HttpServerOptions options =
         new HttpServerOptions().setMaxHeaderSize(32 << 10).setIdleTimeout(120);
     Configuration.Certificate files = configuration.onboarding().certificate();
+    KeyCertOptions own =
+        issued == null
+            ? null
+            : new PemKeyCertOptions()
+                .setCertValue(Buffer.buffer(issued.certificate()))
+                .setKeyValue(Buffer.buffer(issued.key()));
     if (files == null) {
-      LOG.warn("no certificate configured; tokens and kubeconfigs are sent over plain HTTP");
-      return listen(options, router);
+      if (own == null) {
+        LOG.atWarn()
+            .addKeyValue("host", configuration.httpHost())
+            .log("no certificate configured; serving plain HTTP");
+      }
+      return listen(options.setSsl(own != null).setKeyCertOptions(own), router);
     }
-    ServedCertificate certificate = new ServedCertificate(files);
+    ServedCertificate certificate =
+        new ServedCertificate(
+            files, own == null ? Map.of() : Map.of(OnboardingTls.SERVER_NAME, own));
     return listen(certificate.on(options), router)
         .onSuccess(server -> certificate.reloadPeriodically(vertx, server));
   }

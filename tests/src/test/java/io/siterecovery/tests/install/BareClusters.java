@@ -62,6 +62,7 @@ final class BareClusters implements AutoCloseable {
       pods(0, dir);
       pods(1, dir);
       quorumPods = pods(2, dir);
+      quorumPods.runOn("quorum-1");
     } catch (Exception | Error e) {
       close();
       throw e;

@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -26,10 +25,6 @@ import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.siterecovery.tests.clusters.TestCluster;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +59,6 @@ final class ChartPods implements AutoCloseable {
               ThreadLocalRandom.current().nextInt(1, 255),
               ThreadLocalRandom.current().nextInt(1, 255));
 
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   /** The files and devices of a node that its pods see besides their image. */
   interface Devices {
     List<String> mounts(String node, boolean hostNetwork) throws IOException;
@@ -86,6 +79,9 @@ final class ChartPods implements AutoCloseable {
 
   private final Map<String, List<Running>> pods = new HashMap<>();
 
+  /** The node of the Deployments' pods; empty for none. */
+  private volatile String ownNode = "";
+
   ChartPods(TestCluster server, Podman podman, Path dir, Devices devices) {
     this.server = server;
     this.podman = podman;
@@ -96,6 +92,12 @@ final class ChartPods implements AutoCloseable {
     services = new ChartServices(server, client, () -> NETWORK + ADDRESSES.getAndIncrement());
     var _ = client.apps().deployments().inAnyNamespace().inform(on(this::roll));
     var _ = client.apps().daemonSets().inAnyNamespace().inform(on(this::eachNode));
+  }
+
+  /** For a cluster without nodes, so that ports can be forwarded to its pods. */
+  void runOn(String node) {
+    services.addKubelet(node);
+    ownNode = node;
   }
 
   private interface Look<T> {
@@ -157,6 +159,14 @@ final class ChartPods implements AutoCloseable {
       all.add(next);
       awaitReady(next);
       services.add(next.pod);
+      report(
+          next.pod,
+          new PodStatusBuilder(next.pod.getStatus())
+              .addNewCondition()
+              .withType("Ready")
+              .withStatus("True")
+              .endCondition()
+              .build());
     }
     stop(key(deployment), replicas);
     reportReady(client, deployment);
@@ -182,6 +192,17 @@ final class ChartPods implements AutoCloseable {
         .findFirst()
         .orElseThrow()
         .substring(service.length() + 1);
+  }
+
+  /**
+   * What stands for 127.0.0.1 in a Deployment's pod, since all pods share this machine's network.
+   */
+  String loopbackOf(String namespace, String deployment) {
+    return loopback(running(namespace + "/" + deployment).getLast().pod.getStatus().getPodIP());
+  }
+
+  private static String loopback(String address) {
+    return address.replaceFirst("^\\d+\\.\\d+", "127.0");
   }
 
   /** As the controller of Deployments does it when all pods are ready. */
@@ -267,7 +288,7 @@ final class ChartPods implements AutoCloseable {
             .endMetadata()
             .withSpec(template.getSpec())
             .editSpec()
-            .withNodeName(node.isEmpty() ? null : node)
+            .withNodeName(node.isEmpty() ? ownNode : node)
             .endSpec()
             .build();
     pod = client.resource(pod).create();
@@ -353,6 +374,9 @@ final class ChartPods implements AutoCloseable {
   }
 
   private String value(EnvVar variable, Pod pod, String address) {
+    if (variable.getName().equals("SITE_RECOVERY_HTTP_LOOPBACK_HOST")) {
+      return loopback(address);
+    }
     if (variable.getValueFrom() == null) {
       return Objects.requireNonNullElse(variable.getValue(), "");
     }
@@ -369,7 +393,7 @@ final class ChartPods implements AutoCloseable {
         StandardCharsets.UTF_8);
   }
 
-  private static void awaitReady(Running one) {
+  private void awaitReady(Running one) {
     Container container = one.pod.getSpec().getContainers().getFirst();
     Probe readiness =
         container.getReadinessProbe() != null
@@ -378,15 +402,10 @@ final class ChartPods implements AutoCloseable {
     if (readiness == null) {
       return;
     }
-    HTTPGetAction probe = readiness.getHttpGet();
-    String address =
-        ChartServices.onLoopback(one.pod.getStatus().getPodIP()) + ":8080" + probe.getPath();
-    HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address)).build();
     await()
         .atMost(TIMEOUT)
         .failFast("it has ended", () -> !one.process.isAlive())
-        .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> HTTP.send(request, BodyHandlers.discarding()).statusCode() == 200);
+        .until(() -> services.probe(one.pod, readiness.getHttpGet()));
   }
 
   private static String key(HasMetadata object) {

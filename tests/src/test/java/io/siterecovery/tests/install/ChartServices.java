@@ -3,18 +3,30 @@ package io.siterecovery.tests.install;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EndpointSubsetBuilder;
 import io.fabric8.kubernetes.api.model.EndpointsBuilder;
+import io.fabric8.kubernetes.api.model.HTTPGetAction;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
+import io.siterecovery.sandbox.kubernetes.auth.CertificateAuthority;
+import io.siterecovery.sandbox.kubernetes.http.ForwardedPort;
 import io.siterecovery.tests.clusters.RealCluster;
 import io.siterecovery.tests.clusters.TestCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +46,9 @@ final class ChartServices implements AutoCloseable {
 
   private final Vertx vertx = Vertx.vertx();
   private final NetClient connections = vertx.createNetClient();
+  private final HttpClient probes =
+      vertx.createHttpClient(
+          new HttpClientOptions().setTrustAll(true).setVerifyHost(false).setKeepAlive(false));
   private final KubernetesClient client;
   private final Supplier<String> newAddress;
   private final List<Pod> ready = new CopyOnWriteArrayList<>();
@@ -59,6 +74,60 @@ final class ChartServices implements AutoCloseable {
           .listen(SocketAddress.domainSocketAddress(real.podNetwork().toString()))
           .await();
     }
+  }
+
+  /** Registers a node whose kubelet forwards the ports of pods, and does nothing else. */
+  void addKubelet(String node) {
+    var certificate = new CertificateAuthority(node, false).server();
+    HttpServerOptions options =
+        new HttpServerOptions()
+            .setSsl(true)
+            .setKeyCertOptions(
+                new PemKeyCertOptions()
+                    .setCertValue(Buffer.buffer(certificate.certificatePem()))
+                    .setKeyValue(Buffer.buffer(certificate.keyPem())))
+            .addWebSocketSubProtocol(ForwardedPort.SUBPROTOCOL);
+    HttpServer kubelet =
+        vertx
+            .createHttpServer(options)
+            .requestHandler(this::forwardPort)
+            .listen(0, "127.0.0.1")
+            .await();
+    client
+        .resource(
+            new NodeBuilder()
+                .withNewMetadata()
+                .withName(node)
+                .endMetadata()
+                .withNewStatus()
+                .addNewAddress("127.0.0.1", "InternalIP")
+                .withNewDaemonEndpoints()
+                .withNewKubeletEndpoint(kubelet.actualPort())
+                .endDaemonEndpoints()
+                .endStatus()
+                .build())
+        .create();
+  }
+
+  private void forwardPort(HttpServerRequest request) {
+    ready.stream()
+        .filter(
+            pod ->
+                request
+                    .path()
+                    .equals(
+                        "/portForward/%s/%s"
+                            .formatted(
+                                pod.getMetadata().getNamespace(), pod.getMetadata().getName())))
+        .findFirst()
+        .ifPresentOrElse(
+            pod ->
+                ForwardedPort.open(
+                    vertx,
+                    request,
+                    onLoopback(pod.getStatus().getPodIP()),
+                    Integer.parseInt(request.getParam("port"))),
+            () -> request.response().setStatusCode(404).end());
   }
 
   static String inStatus(String address) {
@@ -184,6 +253,21 @@ final class ChartServices implements AutoCloseable {
         .map(ContainerPort::getContainerPort)
         .findFirst()
         .orElseThrow();
+  }
+
+  /** Whether a probe succeeds. Like a kubelet, it verifies no certificate. */
+  boolean probe(Pod pod, HTTPGetAction probe) {
+    return probes
+        .request(
+            new RequestOptions()
+                .setHost(onLoopback(pod.getStatus().getPodIP()))
+                .setPort(8080)
+                .setSsl("HTTPS".equals(probe.getScheme()))
+                .setURI(probe.getPath()))
+        .compose(request -> request.send())
+        .map(response -> response.statusCode() == 200)
+        .otherwise(false)
+        .await();
   }
 
   @Override

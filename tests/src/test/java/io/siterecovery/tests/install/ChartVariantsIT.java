@@ -214,11 +214,14 @@ class ChartVariantsIT {
   @Test
   void an_ingress_takes_annotations_and_uses_https_to_a_pod_that_serves_it() throws Exception {
     String ingress = " --set ingress.enabled=true,ingress.host=a.example";
-    assertThat(
-            ofKind(rendered("site-manager", ingress), "Ingress")
-                .path("metadata")
-                .has("annotations"))
-        .isFalse();
+    JsonNode usual = ofKind(rendered("site-manager", ingress), "Ingress");
+    assertThat(usual.at("/spec/tls")).isEqualTo(YAML.readTree("[{hosts: [a.example]}]"));
+    assertThat(usual.at("/metadata/annotations").toString())
+        .contains(
+            "backend-protocol\":\"HTTPS", "proxy-ssl-verify\":\"on", "siterecovery-console-tls");
+    JsonNode plain = ofKind(rendered("site-manager", ingress + ",allowPlainHttp=true"), "Ingress");
+    assertThat(plain.path("metadata").has("annotations")).isFalse();
+    assertThat(plain.path("spec").has("tls")).isFalse();
     List<JsonNode> objects =
         rendered("site-manager", ingress + ",certificateSecret=tls,ingress.annotations.ssl=true");
     assertThat(ofKind(objects, "Ingress").at("/metadata/annotations"))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.siterecovery.common.OnboardingTls;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.tests.conformance.Target;
 import io.siterecovery.tests.install.HelmCli.Release;
@@ -210,6 +211,32 @@ class ChartsIT {
     assertThat(helm.out("template", CHARTS + "site-recovery", "-n", "dr"))
         .contains("value: \"broker.dr.svc:9093\"", "secretName: broker-connection", "port: 9094")
         .containsPattern("KAFKA_REPLICATION\n +value: \"1\"");
+  }
+
+  @Test
+  void tokens_travel_over_verified_tls_and_each_rendering_is_the_same() throws Exception {
+    String[] monitored = {"--set", "monitoring.objects=Always"};
+    String api = rendered("site-recovery", monitored).replaceAll("(?m)^walk.go.*$", "");
+    assertThat(api)
+        .contains("args: [--issue-certificates]", "appProtocol: https")
+        .contains("path: /readyz, port: http, scheme: HTTPS")
+        .contains("serverName: " + OnboardingTls.SERVER_NAME, "name: " + OnboardingTls.CA_SECRET)
+        .doesNotContain("insecureSkipVerify")
+        .isEqualTo(rendered("site-recovery", monitored).replaceAll("(?m)^walk.go.*$", ""));
+    for (String url : List.of("https://tenant-manager:8080", "http://tenant-manager:8080")) {
+      assertThat(rendered("site-manager", "--set", "api.url=" + url))
+          .contains("value: \"https://tenant-manager:8080\"", "scheme: HTTPS")
+          .contains("secretName: " + OnboardingTls.CA_SECRET + "}")
+          .contains("secretName: siterecovery-console-tls");
+    }
+    assertThat(rendered("site-manager", "--set", "api.url=https://dr.example,certificateSecret=a"))
+        .doesNotContain("secretName: siterecovery", "LOOPBACK_HOST");
+  }
+
+  @Test
+  void only_listed_namespaces_read_the_control_planes_metrics() throws Exception {
+    assertThat(rendered("site-recovery", "--set", "networkPolicy.metricsNamespaces={own}"))
+        .contains("values: [\"dr\",\"monitoring\",\"openshift-user-workload-monitoring\",\"own\"]");
   }
 
   @Test

@@ -102,6 +102,8 @@ class InstallationIT {
     in.quorum.type(
         "helm install site-manager ./charts/site-manager --namespace site-recovery --dry-run=server");
 
+    theBrokerCannotGetTheTokensOfOthers();
+
     protect();
     loseTheBroker();
     moveThereAndBack(in.primary, in.quorum);
@@ -241,7 +243,7 @@ class InstallationIT {
   private void logInAsPrinted(String output) throws Exception {
     Matcher login = Pattern.compile("Log in with the output of: ([^\"]+)").matcher(output);
     assertThat(login.find()).as(output).isTrue();
-    String console = "http://" + in.quorumPods.addressOf("site-recovery", "console") + ":8080";
+    String console = "http://" + in.quorumPods.loopbackOf("site-recovery", "console") + ":8080";
     String token = in.quorum.type(login.group(1)).strip();
     String siteToken =
         in.dr
@@ -265,6 +267,14 @@ class InstallationIT {
               BodyHandlers.ofString());
       assertThat(atSite.statusCode()).as(atSite.body()).isBetween(200, 204);
     }
+  }
+
+  private void theBrokerCannotGetTheTokensOfOthers() throws Exception {
+    String create =
+        "kubectl create --dry-run=server --as=system:serviceaccount:site-recovery:siterecovery-broker -f - <<<"
+            + " '{\"apiVersion\": \"v1\", \"kind\": \"Secret\", \"type\": \"kubernetes.io/service-account-token\", \"metadata\": {\"name\": \"broker-ca\","
+            + " \"namespace\": \"site-recovery\", \"annotations\": {\"kubernetes.io/service-account.name\": \"siterecovery-admin\"}}}'";
+    assertThat(in.quorum.refused(create)).contains("The broker may create only its own Secrets");
   }
 
   private static HttpRequest.Builder post(String console, String path, String token) {

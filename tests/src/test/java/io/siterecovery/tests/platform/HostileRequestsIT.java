@@ -93,7 +93,8 @@ class HostileRequestsIT {
         TenantManager.deploy(
             vertx,
             Configuration.load(environment),
-            KubeconfigReader.read(kubeconfig.getBytes(StandardCharsets.UTF_8))));
+            KubeconfigReader.read(kubeconfig.getBytes(StandardCharsets.UTF_8)),
+            false));
     token = administrator();
     soon().until(() -> send("GET", "/api/v1/deployments", "").code() == 200);
   }

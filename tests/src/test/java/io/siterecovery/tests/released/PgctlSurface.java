@@ -23,7 +23,8 @@ final class PgctlSurface {
    * Intended differences from the last release: each as the failing test prints it, with words of
    * its upgrade note. Recording a release takes them into {@code pgctl.txt}, so empty this then.
    */
-  static final Map<String, String> CHANGES = Map.of();
+  static final Map<String, String> CHANGES =
+      Map.of("SITE_RECOVERY_HTTP_HOST: was default 0.0.0.0", "They now listen on 127.0.0.1");
 
   private static final List<String> CLUSTERS = List.of("cluster1", "cluster2", "cluster3");
   private static final String OUTPUT = "surface.txt";

@@ -8,14 +8,18 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 
 /** The kubelet's side of {@code pods/portforward} over a WebSocket, for one port. */
-final class ForwardedPort {
+public final class ForwardedPort {
 
-  static final String SUBPROTOCOL = "v4.channel.k8s.io";
+  public static final String SUBPROTOCOL = "v4.channel.k8s.io";
 
   private static final byte DATA = 0;
   private static final byte ERROR = 1;
 
   static void open(Vertx vertx, HttpServerRequest http, int port) {
+    open(vertx, http, "127.0.0.1", port);
+  }
+
+  public static void open(Vertx vertx, HttpServerRequest http, String host, int port) {
     http.toWebSocket()
         .onSuccess(
             client -> {
@@ -25,7 +29,7 @@ final class ForwardedPort {
               client.writeBinaryMessage(message(ERROR).appendUnsignedShortLE(port));
               NetClient node = vertx.createNetClient();
               client.closeHandler(_ -> node.close());
-              node.connect(port, "127.0.0.1")
+              node.connect(port, host)
                   .onComplete(
                       pod -> join(client, pod),
                       refused -> {

@@ -1,4 +1,4 @@
-package io.siterecovery.broker;
+package io.siterecovery.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,9 +12,9 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class CertificateTest {
+class PemCertificateTest {
 
-  private static X509Certificate read(Certificate pem) throws Exception {
+  private static X509Certificate read(PemCertificate pem) throws Exception {
     return (X509Certificate)
         CertificateFactory.getInstance("X.509")
             .generateCertificate(
@@ -23,12 +23,13 @@ class CertificateTest {
 
   @Test
   void an_issued_certificate_has_every_host_and_does_not_expire() throws Exception {
-    Certificate authority = Certificate.newAuthority();
-    Certificate issued = authority.issue(List.of("broker.dr.svc", "192.0.2.1", "2001:db8::1"));
+    PemCertificate authority = PemCertificate.newAuthority("Test CA");
+    PemCertificate issued = authority.issue(List.of("broker.dr.svc", "192.0.2.1", "2001:db8::1"));
     X509Certificate server = read(issued);
 
     server.verify(read(authority).getPublicKey());
-    assertThatThrownBy(() -> server.verify(read(Certificate.newAuthority()).getPublicKey()))
+    assertThatThrownBy(
+            () -> server.verify(read(PemCertificate.newAuthority("Test CA")).getPublicKey()))
         .isInstanceOf(SignatureException.class);
     assertThat(server.getSubjectAlternativeNames())
         .containsExactly(

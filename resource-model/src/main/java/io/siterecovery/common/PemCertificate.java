@@ -1,4 +1,4 @@
-package io.siterecovery.broker;
+package io.siterecovery.common;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -8,6 +8,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.util.Base64;
@@ -23,6 +24,7 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
@@ -33,13 +35,12 @@ import org.bouncycastle.util.IPAddress;
 /**
  * A certificate and its key, both as PEM.
  *
- * <p>These certificates do not expire. The sites have copies of the CA that nothing updates, so an
- * expiry would silently disconnect every node agent years after the installation. The broker's own
- * key is replaced at each start instead, and is never stored.
+ * <p>These certificates do not expire. Clients, such as the node agents, have copies of the CA that
+ * nothing updates, so an expiry would silently disconnect them years after the installation.
+ *
+ * <p>A module that uses this class must depend on Bouncy Castle, which this one does not pass on.
  */
-record Certificate(String certificate, String key) {
-
-  private static final X500Name AUTHORITY = new X500Name("CN=Site Recovery broker CA");
+public record PemCertificate(String certificate, String key) {
 
   /** So early that no site's clock can be behind it. */
   private static final Instant NOT_BEFORE = Instant.parse("2020-01-01T00:00:00Z");
@@ -49,17 +50,19 @@ record Certificate(String certificate, String key) {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  static Certificate newAuthority() throws IOException, GeneralSecurityException {
+  public static PemCertificate newAuthority(String commonName)
+      throws IOException, GeneralSecurityException {
     KeyPair keys = newKeys();
+    X500Name name = new X500Name("CN=" + commonName);
     X509v3CertificateBuilder content =
-        content(AUTHORITY, keys)
+        content(name, name, keys)
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
             .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
     return signed(content, keys, keys.getPrivate());
   }
 
   /** Issues a server's certificate from this authority. */
-  Certificate issue(List<String> hosts) throws IOException, GeneralSecurityException {
+  public PemCertificate issue(List<String> hosts) throws IOException, GeneralSecurityException {
     GeneralName[] names =
         hosts.stream()
             .map(
@@ -69,8 +72,15 @@ record Certificate(String certificate, String key) {
                         host))
             .toArray(GeneralName[]::new);
     KeyPair keys = newKeys();
+    X509Certificate authority = Pem.leaf(certificate);
+    X500Name issuer = X500Name.getInstance(authority.getSubjectX500Principal().getEncoded());
     X509v3CertificateBuilder content =
-        content(new X500Name("CN=Site Recovery broker"), keys)
+        content(issuer, new X500Name("CN=Site Recovery"), keys)
+            // Python refuses a certificate without this.
+            .addExtension(
+                Extension.authorityKeyIdentifier,
+                false,
+                new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(authority.getPublicKey()))
             .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names))
             .addExtension(
                 Extension.extendedKeyUsage,
@@ -94,23 +104,28 @@ record Certificate(String certificate, String key) {
     return generator.generateKeyPair();
   }
 
-  private static X509v3CertificateBuilder content(X500Name subject, KeyPair keys) {
+  private static X509v3CertificateBuilder content(X500Name issuer, X500Name subject, KeyPair keys)
+      throws IOException, GeneralSecurityException {
     return new JcaX509v3CertificateBuilder(
-        AUTHORITY,
-        new BigInteger(127, RANDOM),
-        Date.from(NOT_BEFORE),
-        Date.from(NOT_AFTER),
-        subject,
-        keys.getPublic());
+            issuer,
+            new BigInteger(127, RANDOM),
+            Date.from(NOT_BEFORE),
+            Date.from(NOT_AFTER),
+            subject,
+            keys.getPublic())
+        .addExtension(
+            Extension.subjectKeyIdentifier,
+            false,
+            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
   }
 
-  private static Certificate signed(
+  private static PemCertificate signed(
       X509v3CertificateBuilder content, KeyPair keys, PrivateKey issuer)
       throws IOException, GeneralSecurityException {
     try {
       byte[] certificate =
           content.build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuer)).getEncoded();
-      return new Certificate(
+      return new PemCertificate(
           pem("CERTIFICATE", certificate), pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
     } catch (OperatorCreationException e) {
       throw new GeneralSecurityException(e);
