@@ -16,6 +16,12 @@ spec:
       expression: authorizer.requestResource.subresource('terms').check('update').allowed()
     - name: mayRemove
       expression: authorizer.requestResource.check('delete').allowed()
+    # Before and after the edit. The CRD's defaults appear as soon as any field of spec.linstor is set.
+    - name: linstorServices
+      expression: >-
+        [oldObject, object].map(zone, has(zone.spec.linstor)
+        ? [zone.spec.linstor.cluster, zone.spec.linstor.namespace, zone.spec.linstor.service]
+        : ['quorum', 'piraeus-datastore', 'linstor-controller:3370'])
   validations:
     # The control plane can read the Secrets and stop the VMs of every namespace that is listed. No list means all.
     - expression: >-
@@ -29,6 +35,13 @@ spec:
         || variables.isPlatform
       reason: Forbidden
       message: only a platform administrator can change the cluster of a site, with pgctl deployment replace-site
+    # The control plane calls LINSTOR with the platform's permissions, certificate and network address.
+    - expression: >-
+        object.spec.?linstor.?url == oldObject.spec.?linstor.?url
+        && variables.linstorServices[0] == variables.linstorServices[1]
+        || variables.isPlatform
+      reason: Forbidden
+      message: only a platform administrator can change the address of the LINSTOR controller
     # These decide what the deletion of the ProtectionZone does, and whether it ends.
     - expression: >-
         object.metadata.?finalizers == oldObject.metadata.?finalizers

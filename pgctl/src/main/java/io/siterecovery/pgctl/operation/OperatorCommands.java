@@ -30,7 +30,7 @@ public record OperatorCommands(List<ManualCommand> commands) {
     return "Manual action required: run these commands "
         + (commands.stream().allMatch(one -> one.node() != null)
             ? "on the nodes listed:"
-            : "where the LINSTOR client is installed. The new nodes must be LINSTOR satellites before replicas are created on them.");
+            : "in the pod of the LINSTOR controller. The new nodes must be LINSTOR satellites before replicas are created on them.");
   }
 
   /** For example {@code on n1: drbdadm primary --force r && drbdadm secondary r}. */

@@ -293,6 +293,9 @@ public final class DeploymentReconciler {
     zones.addFinalizer(zone);
     Optional<String> invalid = validation.fault(zone, namespace);
     invalid.ifPresent(why -> zones.reportInvalid(zone, why));
+    if (new LinstorGrants(quorum, deployments).record(deployment, namespace, zone)) {
+      return Optional.empty();
+    }
     SiteRecords records = new SiteRecords(quorum);
     JsonNode stored = deployments.storedZone(deployment).orElse(zone);
     if (!SiteRecords.in(namespace).pin(stored).equals(stored)) {

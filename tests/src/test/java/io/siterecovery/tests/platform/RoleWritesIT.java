@@ -245,6 +245,10 @@ class RoleWritesIT {
         "{spec: {dr: {clusterId: cluster-of-another-tenant}}}",
         "{metadata: {annotations: {siterecovery.trilio.io/force-removal: 'true'}}}",
         "{metadata: {annotations: {siterecovery.trilio.io/remove-namespace: 'true'}}}",
+        "{spec: {linstor: {namespace: linstor-of-another-tenant}}}",
+        "{spec: {linstor: {cluster: dr}}}",
+        "{spec: {linstor: {service: 'https:linstor-controller:3371'}}}",
+        "{spec: {linstor: {url: 'http://linstor-controller.another-tenant.svc:3370'}}}",
         "{metadata: {finalizers: null}}",
         "{metadata: {finalizers: [siterecovery.trilio.io/deployment, example.com/forever]}}"
       })
@@ -260,6 +264,7 @@ class RoleWritesIT {
       strings = {
         "{spec: {namespaces: [web]}}",
         "{spec: {namespaces: [web, shop]}}",
+        "{spec: {linstor: {testSpacePercent: 20}}}",
         "{metadata: {annotations: {siterecovery.trilio.io/cordoned: audit}}}"
       })
   void a_tenant_administrator_edits_the_rest_of_the_zone(String edit) throws Exception {

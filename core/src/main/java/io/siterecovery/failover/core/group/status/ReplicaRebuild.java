@@ -127,7 +127,7 @@ public final class ReplicaRebuild {
         summary
             + (commands.isEmpty()
                 ? " Failover to it is possible once they are synced"
-                : " Run these commands where the LINSTOR client is installed. The new nodes must"
+                : " Run these commands in the pod of the LINSTOR controller. The new nodes must"
                     + " be LINSTOR satellites before replicas are created on them"));
     List<String> disks =
         shown.stream().map(disk -> disk.volume().describe() + ": " + describe(disk)).toList();
