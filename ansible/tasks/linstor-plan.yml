@@ -24,7 +24,7 @@
     pool_types: [lvmThinPool, zfsThinPool, zfsPool, lvmPool, fileThinPool, filePool]
     pool_keys: "{{ linstor_pool.keys() | list if linstor_pool is mapping else [] }}"
     cidr: '^(\d{1,3}(\.\d{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]*)/\d{1,3}$'
-    cidrs: "{{ linstor_allowed_cidrs if linstor_allowed_cidrs is sequence and linstor_allowed_cidrs is not string and linstor_allowed_cidrs is not mapping else [] }}"
+    cidrs: "{{ linstor_allowed_cidrs if linstor_allowed_cidrs is iterable and linstor_allowed_cidrs is not string else [] }}"
     toolkits: "{{ linstor_driver_toolkit if linstor_driver_toolkit is mapping else {} }}"
     without_headers: "{{ satellites | selectattr('is_openshift') | rejectattr('configured') | map(attribute='name') | reject('in', toolkits) | list }}"
     checks:
