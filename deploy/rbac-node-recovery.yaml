@@ -12,6 +12,10 @@ rules:
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectiongroups, failovers]
     verbs: [get, list, watch]
+  # A status can be stale or absent, so the VMs themselves show which groups the taint affects.
+  - apiGroups: [kubevirt.io]
+    resources: [virtualmachines, virtualmachineinstances]
+    verbs: [list]
   # Piraeus applies the satellite's deletionPolicy when its node gets the taint.
   - apiGroups: [piraeus.io]
     resources: [linstorsatellites]

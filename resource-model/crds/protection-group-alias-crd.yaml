@@ -1105,6 +1105,10 @@ spec:
                   - message
                   - details
                 maxItems: 100
+              reportedAt:
+                description: "Time when the control plane last confirmed this status. It is set, and renewed every 20 seconds, only while a VM is down and a node of the active site is not ready."
+                type: string
+                format: date-time
               lastSnapshot:
                 description: Time of the newest successful scheduled snapshot of any VM in the group.
                 type: string

@@ -1,8 +1,11 @@
 package io.siterecovery.common;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.NodeGuests.Risk;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.UserText;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,23 +18,17 @@ import java.util.stream.Stream;
  *
  * <p>The taint acts on the whole node, whichever namespace or deployment the user is looking at.
  * Kubernetes restarts every VM on whatever replica remains, and Piraeus deletes the node's
- * LinstorSatellite. So the check reads all groups of the cluster, and what it cannot read is a
- * reason to refuse.
+ * LinstorSatellite. So the check reads all groups and VMs of the cluster, and what it cannot read
+ * is a reason to refuse. {@link NodeGuests} decides about each group.
  *
  * @param site the name of the node's cluster in commands
  * @param cluster reads a path of that cluster's API server with the user's own credential
+ * @param now best by the clock of a cluster, because the user's may be wrong
  */
-public record OutOfServiceCheck(String node, String site, Function<String, Reply> cluster) {
+public record OutOfServiceCheck(
+    String node, String site, Function<String, Reply> cluster, Instant now) {
 
-  private static final String GROUPS =
-      "/apis/"
-          + ResourceKind.PROTECTION_GROUP.apiVersion()
-          + "/"
-          + ResourceKind.PROTECTION_GROUP.plural();
   private static final String PIRAEUS = "/apis/" + ResourceKind.LINSTOR_SATELLITE.apiVersion();
-
-  /** A group with one of these findings reports nothing about its nodes. */
-  private static final Set<String> NOT_EVALUATED = Set.of("InOperation", DirectRelease.FROZEN);
 
   /** The answer of an API server to a read. */
   public sealed interface Reply {
@@ -45,12 +42,11 @@ public record OutOfServiceCheck(String node, String site, Function<String, Reply
   }
 
   /**
-   * A group whose VMs the taint must not restart.
+   * What the site's objects say about its groups.
    *
-   * @param group as {@code <namespace>/<name>}
-   * @param why a sentence that names the group
+   * @param unread why that is not known
    */
-  public record Risk(String group, String why) {}
+  public record Survey(List<Risk> risks, Optional<String> unread) {}
 
   /**
    * Why the node must not get the taint, and what to do instead. Empty if it can.
@@ -61,69 +57,42 @@ public record OutOfServiceCheck(String node, String site, Function<String, Reply
     return checkGroups(exempt).or(this::checkSatellite);
   }
 
-  /** Empty if the group has no VMs down with the node, or they can restart at its site. */
-  public static Optional<Risk> risk(String node, JsonNode group) {
-    String id =
-        group.at("/metadata/namespace").asText() + "/" + group.at("/metadata/name").asText();
-    return group
-        .at("/status/findings")
-        .valueStream()
-        .flatMap(finding -> risk(node, id, finding).stream())
-        .findFirst()
-        .map(why -> new Risk(id, UserText.line(why)));
-  }
-
-  private static Optional<String> risk(String node, String group, JsonNode finding) {
-    String reason = finding.path("reason").asText();
-    if (NOT_EVALUATED.contains(reason)) {
-      return Optional.of(
-          "%s is %s, so it is not known whether it has VMs on %s that could lose writes"
-              .formatted(
-                  group,
-                  reason.equals(DirectRelease.FROZEN) ? "frozen" : "in a failover or a repair",
-                  node));
+  public Survey survey() {
+    List<JsonNode> lists = new ArrayList<>();
+    for (ResourceKind kind :
+        List.of(
+            ResourceKind.PROTECTION_GROUP,
+            ResourceKind.VIRTUAL_MACHINE,
+            ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
+      Reply reply = cluster.apply("/apis/" + kind.apiVersion() + "/" + kind.plural());
+      if (!(reply instanceof Reply.Found(var list))) {
+        String read = "list the %ss of all namespaces".formatted(kind.kind());
+        return new Survey(
+            List.of(),
+            Optional.of(unknown("would restart VMs on replicas that lack writes", read, reply)));
+      }
+      lists.add(list.path("items"));
     }
-    // The action names the node's site, and the one where the VMs should start. If there is none
-    // that can take them, there is no action.
-    JsonNode action = finding.path("action");
-    boolean restarts = action.has("target") && action.get("target").equals(action.get("name"));
-    if (!reason.equals("HostLost")
-        || !finding.at("/about/name").asText().equals(node)
-        || restarts) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        finding
-            .path("details")
-            .valueStream()
-            .map(JsonNode::asText)
-            .filter(line -> line.startsWith(group + " "))
-            .findFirst()
-            .orElse(group + " cannot restart at its site"));
+    NodeGuests guests = NodeGuests.of(node, lists.get(1), lists.get(2), now);
+    return new Survey(
+        lists.getFirst().valueStream().flatMap(group -> guests.risk(group).stream()).toList(),
+        Optional.empty());
   }
 
   private Optional<String> checkGroups(Set<String> exempt) {
-    Reply reply = cluster.apply(GROUPS);
-    if (!(reply instanceof Reply.Found(var list))) {
-      return Optional.of(
-          unknown(
-              "would restart VMs on replicas that lack writes",
-              "list the ProtectionGroups of all namespaces",
-              reply));
+    Survey survey = survey();
+    if (survey.unread().isPresent()) {
+      return survey.unread();
     }
     List<Risk> risks =
-        list.path("items")
-            .valueStream()
-            .flatMap(group -> risk(node, group).stream())
-            .filter(risk -> !exempt.contains(risk.group()))
-            .toList();
+        survey.risks().stream().filter(risk -> !exempt.contains(risk.group())).toList();
     if (risks.isEmpty()) {
       return Optional.empty();
     }
     Stream<String> lines =
         risks.stream().limit(UserText.MAX_NAMED).map(risk -> "\n- " + risk.why());
     return Optional.of(
-        "the out-of-service taint restarts all VMs of %s, which could lose data in %s:%s\nWait until no failover is in progress. To fail over the groups of all namespaces first, run: pgctl node recover %1$s\nTo restart them on %s anyway, add --to %4$s"
+        "the out-of-service taint restarts all VMs of %s, which could lose data in %s:%s\nWait until pgctl status shows that the control plane is running, and that no failover is in progress. To fail over the groups of all namespaces first, run: pgctl node recover %1$s\nTo restart them on %s anyway, add --to %4$s"
             .formatted(
                 node,
                 UserText.count(risks.size(), "group"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.siterecovery.common.OutOfServiceCheck.Reply;
 import io.siterecovery.model.ResourceJson;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -13,12 +14,23 @@ import org.junit.jupiter.api.Test;
 class OutOfServiceCheckTest {
 
   private static final String GROUPS = "/apis/siterecovery.trilio.io/v1alpha1/protectiongroups";
+  private static final String VMS = "/apis/kubevirt.io/v1/virtualmachines";
+  private static final String INSTANCES = "/apis/kubevirt.io/v1/virtualmachineinstances";
   private static final String PIRAEUS = "/apis/piraeus.io/v1";
   private static final String SATELLITE = PIRAEUS + "/linstorsatellites/n1";
   private static final String DOWN = "'reason':'HostLost','about':{'name':'n1'}";
 
   private final Map<String, Reply> replies =
-      new HashMap<>(Map.of(GROUPS, found("{'items':[]}"), PIRAEUS, found("{}")));
+      new HashMap<>(
+          Map.of(
+              GROUPS,
+              found("{'items':[]}"),
+              VMS,
+              found("{'items':[]}"),
+              INSTANCES,
+              found("{'items':[]}"),
+              PIRAEUS,
+              found("{}")));
 
   @Test
   void only_groups_that_can_restart_at_the_site_allow_the_taint() {
@@ -66,6 +78,8 @@ class OutOfServiceCheckTest {
     replies.remove(PIRAEUS);
     assertThat(refusal()).as("a cluster without Piraeus").isEmpty();
 
+    replies.put(INSTANCES, new Reply.Forbidden());
+    assertThat(refusal()).contains("you may not list the VirtualMachineInstances");
     replies.put(GROUPS, new Reply.Forbidden());
     assertThat(refusal()).contains("you may not list", "rbac-node-recovery.yaml");
     replies.remove(GROUPS);
@@ -83,7 +97,7 @@ class OutOfServiceCheckTest {
 
   private String refusal(String... exempt) {
     return new OutOfServiceCheck(
-            "n1", "east", path -> replies.getOrDefault(path, new Reply.NotFound()))
+            "n1", "east", path -> replies.getOrDefault(path, new Reply.NotFound()), Instant.EPOCH)
         .refusal(Set.of(exempt))
         .orElse("");
   }

@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -35,7 +36,7 @@ record NodeRoutes(SiteLogins sites) {
                 .formatted(name));
       }
       if (!OutOfService.isMarked(node)) {
-        new OutOfServiceCheck(name, login.site(), wanted -> get(login, wanted))
+        new OutOfServiceCheck(name, login.site(), wanted -> get(login, wanted), Instant.now())
             .refusal(failedOver)
             .ifPresent(
                 why -> {

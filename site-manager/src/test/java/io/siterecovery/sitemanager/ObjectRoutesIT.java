@@ -201,6 +201,17 @@ class ObjectRoutesIT {
     {"items": [{"metadata": {"namespace": "staging", "name": "db"}, "status": {"findings": [
       {"reason": "HostLost", "about": {"name": "n1"}, "action": {"name": "east", "target": "west"}}]}}]}""");
     assertThat(send("POST", taint, "{}", ada).body()).contains("staging/db cannot restart");
+    String list =
+        "{\"items\": [{\"metadata\": {\"namespace\": \"staging\", \"name\": \"%s\"}, %s}]}";
+    bodies.put(
+        groups, list.formatted("db", "\"spec\": {\"virtualMachines\": [{\"name\": \"vm\"}]}"));
+    bodies.put(
+        "/east/apis/kubevirt.io/v1/virtualmachines",
+        list.formatted("vm", "\"spec\": {\"runStrategy\": \"Always\"}"));
+    bodies.put(
+        "/east/apis/kubevirt.io/v1/virtualmachineinstances",
+        list.formatted("vm", "\"status\": {\"phase\": \"Running\", \"nodeName\": \"n1\"}"));
+    assertThat(send("POST", taint, "{}", ada).body()).contains("staging/db has no current status");
     bodies.put(satellite, "{\"spec\": {\"deletionPolicy\": \"Delete\"}}");
     assertThat(send("POST", taint, left, ada).body()).contains("the deletionPolicy Delete");
     assertThat(send("POST", taint, "{\"failedOver\": [1]}", ada).statusCode()).isEqualTo(400);

@@ -55,7 +55,7 @@ public final class UnfreezeCommand implements Callable<Integer> {
       description = "Skip the confirmation prompt.")
   private boolean yes;
 
-  @Option(names = "--accept-loss", description = "Same as --yes.")
+  @Option(names = "--accept-loss", description = "Like --yes, even if a site is unreachable.")
   private boolean acceptLoss;
 
   @Option(
@@ -65,7 +65,15 @@ public final class UnfreezeCommand implements Callable<Integer> {
       description = "How long to wait for the control plane (default: 90).")
   private int timeout = 90;
 
-  @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters;
+
+  public UnfreezeCommand() {
+    this(new Connection());
+  }
+
+  UnfreezeCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
 
   @Override
   public Integer call() {
@@ -195,9 +203,16 @@ public final class UnfreezeCommand implements Callable<Integer> {
             reply ->
                 terminal.warning(
                     reply.site().name() + " is unreachable. Continue only if it is off."));
-    boolean approved = yes || acceptLoss;
+    // A site that cannot be read may have a newer token. With force-start, the user has already
+    // confirmed that it is off.
+    boolean isCertain =
+        overview.allReachable()
+            || steps.stream()
+                .allMatch(
+                    step -> step.group().names().stream().anyMatch(step.adoption().at()::isForced));
+    boolean approved = acceptLoss || (yes && isCertain);
     if (!approved && !terminal.interactive()) {
-      terminal.confirmationRequired("--yes");
+      terminal.confirmationRequired(isCertain ? "--yes" : "--accept-loss");
     }
     return approved || terminal.confirm("Unfreeze " + UserText.count(steps.size(), "group") + "?");
   }

@@ -70,9 +70,16 @@ record DeadNode(Site site, String name) {
    * @param exempt see {@link OutOfServiceCheck#refusal}
    */
   Optional<String> refusal(Set<String> exempt) {
-    return needsTaint()
-        ? new OutOfServiceCheck(name, site.name(), this::get).refusal(exempt)
-        : Optional.empty();
+    return needsTaint() ? check().refusal(exempt) : Optional.empty();
+  }
+
+  /** The groups whose VMs could restart without all their writes. */
+  OutOfServiceCheck.Survey survey() {
+    return check().survey();
+  }
+
+  private OutOfServiceCheck check() {
+    return new OutOfServiceCheck(name, site.name(), this::get, site.api().now());
   }
 
   private Reply get(String path) {

@@ -1,7 +1,6 @@
 package io.siterecovery.pgctl.node;
 
-import io.siterecovery.common.OutOfServiceCheck;
-import io.siterecovery.common.OutOfServiceCheck.Risk;
+import io.siterecovery.common.NodeGuests.Risk;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.UserText;
 import io.siterecovery.pgctl.cli.Seconds;
@@ -18,6 +17,7 @@ import io.siterecovery.pgctl.output.Table;
 import io.siterecovery.pgctl.output.Terminal;
 import io.siterecovery.pgctl.overview.ClusterSurvey;
 import io.siterecovery.pgctl.overview.Overview;
+import io.siterecovery.pgctl.resource.Group;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -114,9 +114,10 @@ final class RecoverNodeCommand implements Callable<Integer> {
           "Nothing to do: no protected VMs are down with " + String.join(" or ", nodes));
       return 0;
     }
-    List<Risk> accepted = plan.site().equals(target) ? risks(overview) : List.of();
-    print(plan, accepted, terminal);
     List<DeadNode> dead = nodes.stream().map(node -> new DeadNode(plan.site(), node)).toList();
+    List<Risk> accepted = plan.site().equals(target) ? risks(overview, dead) : List.of();
+    print(plan, accepted, terminal);
+
     Set<String> exempt =
         Stream.concat(
                 accepted.stream().map(Risk::group),
@@ -159,12 +160,11 @@ final class RecoverNodeCommand implements Callable<Integer> {
   }
 
   /** A user who chooses the nodes' own site accepts these, but not those of groups out of sight. */
-  private List<Risk> risks(Overview overview) {
-    return overview.groups().stream()
-        .flatMap(
-            group ->
-                nodes.stream()
-                    .flatMap(node -> OutOfServiceCheck.risk(node, group.resource()).stream()))
+  private static List<Risk> risks(Overview overview, List<DeadNode> dead) {
+    Set<String> shown = overview.groups().stream().map(Group::id).collect(Collectors.toSet());
+    return dead.stream()
+        .flatMap(node -> node.survey().risks().stream())
+        .filter(risk -> shown.contains(risk.group()))
         .toList();
   }
 

@@ -1,6 +1,8 @@
 package io.siterecovery.pgctl.node;
 
+import io.siterecovery.common.NodeGuests.Risk;
 import io.siterecovery.common.OutOfService;
+import io.siterecovery.common.OutOfServiceCheck;
 import io.siterecovery.pgctl.cli.ExitCodes;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.connection.Connection;
@@ -59,7 +61,15 @@ final class ReplaceNodeCommand implements Callable<Integer> {
           "With --force: go on even if the node has the last copy of a volume or snapshot.")
   private boolean acceptLoss;
 
-  @Mixin private final Connection clusters = new Connection();
+  @Mixin private final Connection clusters;
+
+  ReplaceNodeCommand() {
+    this(new Connection());
+  }
+
+  ReplaceNodeCommand(Connection clusters) {
+    this.clusters = clusters;
+  }
 
   @Override
   public Integer call() {
@@ -100,10 +110,12 @@ final class ReplaceNodeCommand implements Callable<Integer> {
       return 0;
     }
     repair.print(changes);
+    List<String> doubts = doubts(overview, node, new NewestWrites(name, site, changes.replicas()));
+    doubts.forEach(terminal::warning);
     if (dryRun) {
       return 0;
     }
-    boolean lossless = changes.isLossless();
+    boolean lossless = changes.isLossless() && doubts.isEmpty();
     if (!(force && (lossless || acceptLoss))
         && !DeadNode.isConfirmed(
             terminal,
@@ -118,6 +130,22 @@ final class ReplaceNodeCommand implements Callable<Integer> {
     return repair.explained(() -> repair.apply(changes, _ -> site, Duration.ZERO))
         ? 0
         : ExitCodes.FAILED;
+  }
+
+  /**
+   * The writes that may be lost although each disk has another replica. The taint and the removal
+   * both let VMs start that no status reports as down.
+   */
+  private static List<String> doubts(Overview overview, DeadNode node, NewestWrites writes) {
+    OutOfServiceCheck.Survey survey = node.survey();
+    return Stream.of(
+            survey.unread().stream(),
+            survey.risks().stream().map(Risk::why),
+            overview.groups().stream()
+                .filter(group -> overview.activeSite(group).map(node.site()::equals).orElse(true))
+                .flatMap(group -> writes.warnings(group, overview.isStale(group)).stream()))
+        .flatMap(lines -> lines)
+        .toList();
   }
 
   private DeadNode locate(Overview overview, List<DownNode> reported) {

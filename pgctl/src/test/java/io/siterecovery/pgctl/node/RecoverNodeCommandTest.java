@@ -9,6 +9,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.FakeClusters;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node n1 of the site one is down, with a VM of shop/web that can restart there. */
 class RecoverNodeCommandTest {
@@ -23,14 +27,19 @@ class RecoverNodeCommandTest {
   private static final String GROUPS = "/one/apis/siterecovery.trilio.io/v1alpha1/protectiongroups";
 
   private FakeClusters fake;
+  private ObjectNode web;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     fake = new FakeClusters(folder);
     fake.put("one", ResourceKind.NODE, "n1", "spec: {}");
     satellite("Retain");
-    ObjectNode web = down("shop/web", "one");
-    fake.beforeWrite = _ -> web.withObject("/status").remove("findings");
+    web = down("shop/web", "one");
+    fake.beforeWrite =
+        _ -> {
+          web.withObject("/status").remove("findings");
+          web.withObject("/status/virtualMachines/0").put("availability", "Running");
+        };
   }
 
   @AfterEach
@@ -63,6 +72,50 @@ class RecoverNodeCommandTest {
     assertThat(recover("--to", "one")).isZero();
     assertThat(fake.printed()).contains("staging/db is in a failover");
     assertThat(fake.writes).containsExactly("PUT one nodes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "null",
+        "{}",
+        "{activeCluster: one, virtualMachines: [{name: vm, state: Running, availability: Running}]}",
+        "{activeCluster: one, virtualMachines: [{name: vm, state: Running, availability: Unknown}]}"
+      })
+  void a_vm_on_the_node_that_no_finding_names_prevents_the_taint(String status) throws Exception {
+    guest("staging", "Always", "n1");
+    fake.put(
+        "one",
+        ResourceKind.PROTECTION_GROUP,
+        "staging/db",
+        "{spec: {virtualMachines: [{name: vm}]}, status: %s}".formatted(status));
+    refuses("staging/db has no current status");
+    refuses("staging/db has no current status", "-n", "shop", "--to", "one");
+    assertThat(recover("--to", "one")).isZero();
+    assertThat(fake.printed()).contains("staging/db has no current status");
+  }
+
+  @Test
+  void advice_to_restart_counts_only_while_it_is_current() {
+    web.withObject("/status").put("reportedAt", Instant.now().minusSeconds(600).toString());
+    refuses("shop/web has no current status");
+    web.withObject("/status")
+        .put("reportedAt", Instant.now().toString())
+        .put("observedGeneration", 0);
+    refuses("shop/web has no current status");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Always, n2", "Halted, n1"})
+  void a_group_whose_vms_the_taint_does_not_start_needs_no_status(String strategy, String node)
+      throws Exception {
+    guest("staging", strategy, node);
+    fake.put(
+        "one",
+        ResourceKind.PROTECTION_GROUP,
+        "staging/db",
+        "spec: {virtualMachines: [{name: vm}]}");
+    assertThat(recover()).isZero();
   }
 
   @Test
@@ -121,7 +174,21 @@ class RecoverNodeCommandTest {
         "spec: {deletionPolicy: %s}".formatted(policy));
   }
 
+  private void guest(String namespace, String strategy, String node) {
+    fake.put(
+        "one",
+        ResourceKind.VIRTUAL_MACHINE,
+        namespace + "/vm",
+        "spec: {runStrategy: %s}".formatted(strategy));
+    fake.put(
+        "one",
+        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+        namespace + "/vm",
+        "status: {phase: Running, nodeName: %s}".formatted(node));
+  }
+
   private ObjectNode down(String group, String target) {
+    guest(group.substring(0, group.indexOf('/')), "Always", "n1");
     return fake.put(
         "one",
         ResourceKind.PROTECTION_GROUP,
@@ -130,6 +197,9 @@ class RecoverNodeCommandTest {
         spec: {virtualMachines: [{name: vm}]}
         status:
           activeCluster: one
+          observedGeneration: 1
+          reportedAt: '%3$s'
+          virtualMachines: [{name: vm, state: Running, availability: Down}]
           findings:
             - severity: Critical
               reason: HostLost
@@ -140,6 +210,6 @@ class RecoverNodeCommandTest {
               details: [%s has to fail over to %s]
               action: {type: RecoverNode, name: one, target: %2$s}
         """
-            .formatted(group, target));
+            .formatted(group, target, Instant.now()));
   }
 }

@@ -3,7 +3,10 @@ package io.siterecovery.tenants.core;
 import static io.siterecovery.model.ReplacedSites.isSameCluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.ReplacedSites;
+import io.siterecovery.model.ZoneConditions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -34,7 +37,8 @@ public record SiteReplacement(
     Set<String> reachable,
     List<String> reportingNodes,
     List<JsonNode> ownerships,
-    Set<String> abandoned) {
+    Set<String> abandoned,
+    Instant now) {
 
   /** The list is an annotation, whose size is limited. */
   static final int MAX_RETIRED = 100;
@@ -90,7 +94,13 @@ public record SiteReplacement(
     }
     return unsuitable()
         .<Decision>map(Decision.Unsuitable::new)
-        .or(() -> signOfLife().or(this::operations).or(this::unrecovered).map(Decision.InUse::new))
+        .or(
+            () ->
+                signOfLife()
+                    .or(this::unobserved)
+                    .or(this::operations)
+                    .or(this::unrecovered)
+                    .map(Decision.InUse::new))
         .orElseGet(
             () ->
                 new Decision.Replace(
@@ -156,6 +166,28 @@ public record SiteReplacement(
         .filter(site -> site.path("verdict").asText().equals("ApiOnlyDown"))
         .findAny()
         .map(_ -> "DRBD is still connected to nodes that run VMs there");
+  }
+
+  /**
+   * Only the control plane and Kafka show a site that runs without its API server, so their silence
+   * says nothing while one of them is down. A deployment without groups has nothing to lose.
+   */
+  private Optional<String> unobserved() {
+    JsonNode reportedAt = zone.at("/status/reportedAt");
+    boolean isCurrent =
+        reportedAt.isTextual()
+            && Instant.parse(reportedAt.asText())
+                .plus(ProtectionZoneStatus.STALE_AFTER)
+                .isAfter(now)
+            && zone.at("/status/conditions")
+                .valueStream()
+                .filter(condition -> condition.path("type").asText().equals(ZoneConditions.KAFKA))
+                .allMatch(condition -> condition.path("status").asText().equals("True"));
+    return isCurrent || ownerships.isEmpty() || !isPredecessorKnown()
+        ? Optional.empty()
+        : Optional.of(
+            "it is not known whether %s still runs VMs, because the control plane or Kafka is not reporting. Fix what pgctl status reports, and try again"
+                .formatted(name(role)));
   }
 
   private Optional<String> operations() {

@@ -96,7 +96,8 @@ public record SiteReplacements(Quorum quorum, ClusterChecks checks, Deployments 
                 reachable(request, site, terms),
                 reportingNodes(SiteReplacement.clusterId(zone, role, replaced)),
                 ownerships(request.deployment()),
-                request.abandoned())
+                request.abandoned(),
+                checks.clock().instant())
             .decide();
     if (!(decision instanceof Decision.Replace)) {
       return decision;

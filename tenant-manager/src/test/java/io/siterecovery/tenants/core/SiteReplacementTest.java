@@ -10,6 +10,7 @@ import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.model.ReplacedSites.Retired;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.tenants.core.SiteReplacement.Decision;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The primary site east is lost, and its group runs at west. */
 class SiteReplacementTest {
 
+  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final String OLD = "aaaaaaaa-aaaa-1";
   private static final String WEST = "bbbbbbbb-bbbb-1";
   private static final String NEW = "cccccccc-cccc-1";
@@ -40,6 +42,7 @@ class SiteReplacementTest {
 
   SiteReplacementTest() {
     zone.putObject("metadata").put("namespace", "dr-prod");
+    zone.withObject("/status").put("reportedAt", NOW.toString());
     zone.withObject("/spec/primary").put("name", "east").put("clusterId", OLD);
     zone.withObject("/spec/dr").put("name", "west").put("clusterId", WEST);
   }
@@ -130,6 +133,22 @@ class SiteReplacementTest {
   }
 
   @Test
+  void silence_is_no_evidence_while_nobody_listens() {
+    zone.withArray("/status/conditions")
+        .addObject()
+        .put("type", "KafkaAvailable")
+        .put("status", "False");
+    assertThat(inUse()).startsWith("it is not known whether east still runs VMs");
+    zone.putObject("status").put("reportedAt", NOW.minusSeconds(61).toString());
+    assertThat(inUse()).startsWith("it is not known");
+    zone.remove("status");
+    assertThat(inUse()).startsWith("it is not known");
+
+    ownerships.clear();
+    assertThat(decide()).isEqualTo(new Decision.Replace(REPLACED));
+  }
+
+  @Test
   void refuses_unrecovered_vms_until_each_group_is_abandoned_by_name() {
     web.withObject("/holder").put("at", "east");
     ownership("db").withArray("/leftBehind").add("db-2");
@@ -205,7 +224,7 @@ class SiteReplacementTest {
 
   private Decision decide() {
     return new SiteReplacement(
-            zone, role, replaced, candidate, reachable, reporting, ownerships, abandoned)
+            zone, role, replaced, candidate, reachable, reporting, ownerships, abandoned, NOW)
         .decide();
   }
 

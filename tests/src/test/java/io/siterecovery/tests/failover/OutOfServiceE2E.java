@@ -15,6 +15,7 @@ import static org.awaitility.Awaitility.await;
 import io.siterecovery.sandbox.quickstart.DiskLayout;
 import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,12 @@ class OutOfServiceE2E {
       eventually(() -> pgctl.type("status").text(), "pgctl " + recover);
       eventually(() -> pgctl.type(recover + " --yes").text(), "restart on cluster1", "--force");
       assertThat(in.primary.field("node", node, NAMESPACE, "{.spec.taints}")).doesNotContain(TAINT);
+
+      // The advice must stay current for as long as the user takes.
+      Supplier<String> reportedAt =
+          () -> in.primary.field("pg", GROUP, NAMESPACE, "{.status.reportedAt}");
+      String first = reportedAt.get();
+      await().atMost(TIMEOUT.plusSeconds(30)).until(reportedAt::get, at -> !at.equals(first));
 
       Kubectl.Answer recovered = pgctl.type(recover + " --force");
 

@@ -63,6 +63,20 @@ class DownNodesTest extends GroupScene {
   }
 
   @Test
+  void the_status_is_renewed_only_while_a_vm_is_down_with_a_node() {
+    layout.powerOff(DEATH);
+    assertThat(status().reportedAt()).isEqualTo(NOW);
+    source.status =
+        ProtectionGroupStatusBuilder.builder(NO_STATUS).reportedAt(NOW.minusSeconds(19)).build();
+    assertThat(status().reportedAt()).isEqualTo(NOW.minusSeconds(19));
+    source.status =
+        ProtectionGroupStatusBuilder.builder(NO_STATUS).reportedAt(NOW.minusSeconds(20)).build();
+    assertThat(status().reportedAt()).isEqualTo(NOW);
+    source.nodes = nodes(Map.of("a1", true, "a2", false));
+    assertThat(status().reportedAt()).isNull();
+  }
+
+  @Test
   void it_is_reported_before_kubernetes_agrees_but_its_vms_are_not_said_to_be_down() {
     layout.powerOff(DEATH);
     source.nodes = nodes(Map.of("a1", true, "a2", true));

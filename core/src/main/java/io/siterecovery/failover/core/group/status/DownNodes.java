@@ -57,6 +57,13 @@ final class DownNodes {
         .toList();
   }
 
+  /** Whether the active site has a node that could get the out-of-service taint. */
+  boolean hasUnreadyNode() {
+    return observed.activeSite().flatMap(observed::site).filter(Site::known).stream()
+        .flatMap(site -> site.nodes().byName().values().stream())
+        .anyMatch(node -> !node.ready());
+  }
+
   /**
    * The nodes with replicas that are ready again, and that the taint still keeps from running
    * anything.

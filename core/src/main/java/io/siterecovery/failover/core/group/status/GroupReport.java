@@ -36,11 +36,13 @@ import io.siterecovery.failover.core.snapshot.SnapshotReport;
 import io.siterecovery.failover.core.status.GroupFindings;
 import io.siterecovery.failover.core.status.ReportedGroup;
 import io.siterecovery.failover.core.status.RiskRecord;
+import io.siterecovery.model.Availability;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
 import io.siterecovery.model.ProtectionGroupStatusBuilder;
+import io.siterecovery.model.ProtectionZoneStatus;
 import io.siterecovery.model.UnprotectedVm;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +54,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the status of each of a group's ProtectionGroup objects. */
@@ -62,6 +65,9 @@ public final class GroupReport {
 
   /** The connections of other groups' disks do not wake a group. */
   private static final Duration SIGNS_OF_LIFE_INTERVAL = Duration.ofSeconds(5);
+
+  /** How late {@code reportedAt} can be renewed. */
+  private static final Duration RENEWAL_CHECK_INTERVAL = Duration.ofSeconds(5);
 
   private final GroupObservation observed;
   private final List<ClusterId> sites;
@@ -354,6 +360,7 @@ public final class GroupReport {
             .virtualMachines(members.isEmpty() ? null : members)
             .dataAtRisk(risk)
             .conditions(conditions(validation, before, copy.meta().generation()))
+            .reportedAt(reportedAt(before.reportedAt()))
             .lastTest(tests.last().orElse(null))
             .lastSnapshot(SnapshotReport.newest(members).orElse(null))
             .pastDataAtRisk(RiskRecord.with(before.pastDataAtRisk(), risk, observed.now()))
@@ -386,6 +393,32 @@ public final class GroupReport {
                     to -> preflightInput(Optional.of(to), false))
                 .of(status, replication))
         : Optional.empty();
+  }
+
+  /**
+   * A user who restarts VMs relies on the status, and needs to know that it is current. Renewing it
+   * at other times would cost a write for each group.
+   */
+  private boolean awaitsNodeRecovery() {
+    return downNodes.hasUnreadyNode()
+        && validations.activeSite().stream()
+            .anyMatch(
+                site ->
+                    site.members().stream()
+                        .anyMatch(vm -> availability.of(site, vm.name()) == Availability.DOWN));
+  }
+
+  private @Nullable Instant reportedAt(@Nullable Instant stored) {
+    if (!awaitsNodeRecovery()) {
+      return null;
+    }
+    return stored != null
+            && Duration.between(stored, observed.now())
+                    .abs()
+                    .compareTo(ProtectionZoneStatus.REPORT_INTERVAL)
+                < 0
+        ? stored
+        : observed.now();
   }
 
   /**
@@ -510,9 +543,13 @@ public final class GroupReport {
 
   /** When the status may change without any event of the group. */
   public Optional<Instant> recheckAt() {
-    return observed.replication().signsOfLife().isEmpty()
-        ? routine.nextOverrun()
-        : Optional.of(observed.now().plus(SIGNS_OF_LIFE_INTERVAL));
+    Optional<Instant> change =
+        observed.replication().signsOfLife().isEmpty()
+            ? routine.nextOverrun()
+            : Optional.of(observed.now().plus(SIGNS_OF_LIFE_INTERVAL));
+    Optional<Instant> renewal =
+        Optional.of(observed.now().plus(RENEWAL_CHECK_INTERVAL)).filter(_ -> awaitsNodeRecovery());
+    return Stream.concat(change.stream(), renewal.stream()).min(Instant::compareTo);
   }
 
   static String healthValue(Health health) {
