@@ -69,7 +69,7 @@ class ReleasedSurfacesTest {
 
   @Test
   void each_intended_change_of_pgctl_has_an_upgrade_note() throws IOException {
-    String notes = Files.readString(ROOT.resolve("docs/guides/upgrade.md"));
+    String notes = Files.readString(ROOT.resolve("CHANGELOG.md"));
     assertThat(PgctlSurface.CHANGES.values()).allMatch(notes::contains);
   }
 }
