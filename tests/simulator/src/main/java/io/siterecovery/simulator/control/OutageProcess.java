@@ -71,6 +71,7 @@ final class OutageProcess {
             unused,
             process.clock(),
             ServiceClient.Factory.NONE,
+            Optional.empty(),
             new InternalErrors(),
             Optional.empty(),
             new AtomicLong());

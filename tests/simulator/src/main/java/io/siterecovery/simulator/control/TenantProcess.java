@@ -81,6 +81,7 @@ final class TenantProcess {
             producer,
             process.clock(),
             ServiceClient.Factory.NONE,
+            Optional.empty(),
             new InternalErrors(),
             Optional.empty(),
             new AtomicLong());
