@@ -405,7 +405,10 @@ public final class GroupReport {
             .anyMatch(
                 site ->
                     site.members().stream()
-                        .anyMatch(vm -> availability.of(site, vm.name()) == Availability.DOWN));
+                        .anyMatch(
+                            vm ->
+                                !vm.halted()
+                                    && availability.of(site, vm.name()) == Availability.DOWN));
   }
 
   private @Nullable Instant reportedAt(@Nullable Instant stored) {
