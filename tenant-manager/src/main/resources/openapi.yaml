@@ -201,7 +201,6 @@ components:
   schemas:
     Name: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', minLength: 1, maxLength: 40, x-rule: 'consist of lowercase letters, digits and -, and begin and end with a letter or digit'}
     ClusterName: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', minLength: 1, maxLength: 63, x-rule: 'consist of lowercase letters, digits and -, and begin and end with a letter or digit'}
-    StorageClassName: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$', minLength: 1, maxLength: 253, x-rule: 'consist of lowercase letters, digits, - and ., and begin and end with a letter or digit'}
     Cidr: {type: string, minLength: 3, maxLength: 49, pattern: '^[0-9a-fA-F.:]+/[0-9]{1,3}$', x-rule: be an address range such as 10.0.0.0/8}
     Kubeconfig:
       type: string
@@ -229,8 +228,8 @@ components:
         additionalProperties: false
         required: [primaryStorageClass, drStorageClass]
         properties:
-          primaryStorageClass: {$ref: '#/components/schemas/StorageClassName'}
-          drStorageClass: {$ref: '#/components/schemas/StorageClassName'}
+          primaryStorageClass: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$', minLength: 1, maxLength: 253, x-rule: 'consist of lowercase letters, digits, - and ., and begin and end with a letter or digit'}
+          drStorageClass: {type: string, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$', minLength: 1, maxLength: 253, x-rule: 'consist of lowercase letters, digits, - and ., and begin and end with a letter or digit'}
     Timeouts:
       type: object
       additionalProperties: false

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class NodeGuestsTest {
       switch (random.nextInt(5)) {
         case 0, 1 -> isNodeDead = !isNodeDead;
         case 2 -> hasAllWrites = !hasAllWrites;
-        case 3 -> guest = Guest.values()[random.nextInt(Guest.values().length)];
+        case 3 -> guest = List.of(Guest.values()).get(random.nextInt(Guest.values().length));
         default -> {
           group.remove("status");
           advisedFailover = false;

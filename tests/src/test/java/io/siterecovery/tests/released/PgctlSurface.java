@@ -1,5 +1,6 @@
 package io.siterecovery.tests.released;
 
+import io.siterecovery.model.crd.Names;
 import io.siterecovery.pgctl.Pgctl;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -24,7 +25,13 @@ final class PgctlSurface {
    * its upgrade note. Recording a release takes them into {@code pgctl.txt}, so empty this then.
    */
   static final Map<String, String> CHANGES =
-      Map.of("SITE_RECOVERY_HTTP_HOST: was default 0.0.0.0", "They now listen on 127.0.0.1");
+      Map.of(
+          "SITE_RECOVERY_HTTP_HOST: was default 0.0.0.0",
+          "They now listen on 127.0.0.1",
+          "Mappings in requests[].primaryStorageClass: is new: ! matches " + Names.SUBDOMAIN,
+          "storage class names that cannot exist",
+          "Mappings in requests[].drStorageClass: is new: ! matches " + Names.SUBDOMAIN,
+          "storage class names that cannot exist");
 
   private static final List<String> CLUSTERS = List.of("cluster1", "cluster2", "cluster3");
   private static final String OUTPUT = "surface.txt";
