@@ -31,7 +31,7 @@
 
   <properties>
     <!-- The product's version. After changing it, regenerate the charts' files (see docs/internals/contributing.md). -->
-    <revision>0.3.0</revision>
+    <revision>0.4.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Makes jars, and therefore images, reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
