@@ -291,6 +291,11 @@ public final class DeploymentReconciler {
     JsonNode namespace = deployments.namespace(deployment).orElseThrow();
     TenantPolicy terms = policyOf(namespace);
     zones.addFinalizer(zone);
+    if (ZoneWrites.status(zone).phase() == null) {
+      // Before the topics exist, or the control plane would protect groups ahead of the preflight.
+      zones.report(zone, ZoneProgress.OBSERVING, List.of());
+      return Optional.empty();
+    }
     Optional<String> invalid = validation.fault(zone, namespace);
     invalid.ifPresent(why -> zones.reportInvalid(zone, why));
     if (new LinstorGrants(quorum, deployments).record(deployment, namespace, zone)) {

@@ -11,7 +11,6 @@ import io.siterecovery.tests.failover.OnboardingApi.Answer;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -84,9 +83,7 @@ class TenantIsolationE2E {
     assertThat(platform.post("/deployments", order.toString()).code()).isEqualTo(202);
 
     String impostor = "/deployments/impostor";
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> List.of("Observing", "Active").contains(platform.get(impostor).at("/phase")));
+    await().atMost(TIMEOUT).until(() -> platform.get(impostor).text().contains("PreflightPassed"));
     assertThat(platform.get(impostor).at("/message")).contains("at another address");
     JsonNode findings = platform.get(impostor + "/preflight").json().at("/clusters/0/findings");
     assertThat(findings.toString()).doesNotContain("reporting", "prod", "staging");

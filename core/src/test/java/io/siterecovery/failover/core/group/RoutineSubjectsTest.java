@@ -36,9 +36,6 @@ import org.junit.jupiter.api.Test;
 /** In a group of the VMs "vm" and "db", routine work on the first excuses nothing of the second. */
 class RoutineSubjectsTest extends NetworkScene {
 
-  private static final UnaryOperator<DrbdResourceState> SNAPSHOT =
-      state -> Fixtures.suspended(state, "user", false);
-
   private final World db = new World(SOURCE).up().marked(AT_SOURCE);
   private final World standbyDb = new World(TARGET).marked(AT_SOURCE);
   private final Disk first = new Disk("pvc-1", "a1", "b1");
@@ -123,7 +120,7 @@ class RoutineSubjectsTest extends NetworkScene {
 
   @Test
   void a_storage_snapshot_excuses_only_its_disk() {
-    first.change = SNAPSHOT;
+    first.change = RoutineSubjectsTest::pausedForSnapshot;
     assertThat(reasonsAt(1)).isEmpty();
 
     second.fallBehind();
@@ -152,7 +149,7 @@ class RoutineSubjectsTest extends NetworkScene {
 
   @Test
   void an_excused_problem_does_not_stand_in_for_one_of_another_kind() {
-    first.change = SNAPSHOT;
+    first.change = RoutineSubjectsTest::pausedForSnapshot;
     assertThat(reasonsAt(1)).isEmpty();
 
     db.lockedBy = "VirtualMachineRestore back";
@@ -228,5 +225,9 @@ class RoutineSubjectsTest extends NetworkScene {
                     Function.identity(),
                     name -> new NodeFact(meta(name, Map.of()), true, false, List.of()))),
         Set.of());
+  }
+
+  private static DrbdResourceState pausedForSnapshot(DrbdResourceState state) {
+    return Fixtures.suspended(state, "user", false);
   }
 }
