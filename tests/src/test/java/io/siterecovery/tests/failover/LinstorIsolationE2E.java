@@ -51,7 +51,9 @@ class LinstorIsolationE2E {
       ObjectNode order = OnboardedWorld.parsed(onboarded.request("guest"));
       order.withObject("/clusters/primary").put("kubeconfig", kubeconfig);
       assertThat(platform.post("/deployments", order.toString()).code()).isEqualTo(202);
-      platform.untilPhase("guest", "Observing");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> platform.get("/deployments/guest").text().contains("PreflightPassed"));
 
       assertThat(platform.get("/deployments/guest/preflight").text())
           .contains("placement")

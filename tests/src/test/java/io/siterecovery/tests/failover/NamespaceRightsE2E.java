@@ -71,14 +71,6 @@ class NamespaceRightsE2E {
       spec: {hard: {requests.memory: 512Mi}}
       """;
 
-  private static final String TEST =
-      """
-      apiVersion: siterecovery.trilio.io/v1alpha1
-      kind: TestFailover
-      metadata: {name: %s, namespace: production}
-      spec: {protectionGroupRef: {name: tested}, cleanupPolicy: Manual}
-      """;
-
   @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.ofClass(2, 1);
 
   private final FailoverWorld in;
@@ -187,7 +179,15 @@ class NamespaceRightsE2E {
 
   /** Runs a test as the user, and returns its result and message. */
   private String test(String name) {
-    createAsUser(in.dr, TEST.formatted(name));
+    createAsUser(
+        in.dr,
+        """
+      apiVersion: siterecovery.trilio.io/v1alpha1
+      kind: TestFailover
+      metadata: {name: %s, namespace: production}
+      spec: {protectionGroupRef: {name: tested}, cleanupPolicy: Manual}
+      """
+            .formatted(name));
     until(() -> !in.dr.field("tfo", name, NAMESPACE, "{.status.result}").isEmpty());
     return in.dr.field("tfo", name, NAMESPACE, "{.status.result}: {.status.message}");
   }
