@@ -77,6 +77,12 @@ public final class ClusterClients implements KubernetesCluster.Factory {
     return endpoint -> new UrlClient(vertx, endpoint, addresses);
   }
 
+  /** Creates the client of a service at an address that the platform has chosen. */
+  public static ServiceClient service(
+      Vertx vertx, ServiceClient.Endpoint endpoint, String address) {
+    return new UrlClient(vertx, endpoint, address);
+  }
+
   ClusterClient client(
       Vertx vertx,
       String name,

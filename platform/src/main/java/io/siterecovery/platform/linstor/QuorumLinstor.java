@@ -13,7 +13,7 @@ import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.ServiceAnswer;
 import io.siterecovery.platform.ServiceClient;
 import io.siterecovery.platform.ServiceRequest;
-import io.siterecovery.platform.kubernetes.transport.UrlClient;
+import io.siterecovery.platform.kubernetes.ClusterClients;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.URI;
@@ -39,7 +39,7 @@ public final class QuorumLinstor implements ServiceClient {
     ServiceClient connect(Endpoint endpoint, String address);
 
     static Network of(Vertx vertx) {
-      return (endpoint, address) -> new UrlClient(vertx, endpoint, address);
+      return (endpoint, address) -> ClusterClients.service(vertx, endpoint, address);
     }
   }
 

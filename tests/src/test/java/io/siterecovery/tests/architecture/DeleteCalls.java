@@ -48,7 +48,7 @@ final class DeleteCalls {
 
   /** Here DELETE is in an admission rule, a route that Site Manager offers, or a LINSTOR flag. */
   private static final String NOT_A_REQUEST =
-      "FencePolicy\\..*|DeploymentRoute\\..*|LinstorApi\\.(replica|isRestorable)";
+      "FencePolicy\\..*|DeploymentRoute\\..*|(Node|Replica|Snapshot)\\.(of|state)";
 
   /** The DRBD Operator's core returns this step, and its Controller deletes what the step names. */
   private static final String OPERATOR_STEP = "ClusterStep$Delete.<init>";
