@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
+import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -165,6 +166,11 @@ public final class WorkloadPlayers implements AutoCloseable {
     server.serve("apis/subresources.kubevirt.io/v1", new VirtApi(api, isUp));
     server.serveLogs(consoles);
     server.admitBy(new VirtWebhooks(isUp));
+  }
+
+  /** The guests' console logs, for the kubelets of a real API server. */
+  public PodLogs logs() {
+    return consoles;
   }
 
   /** Installs a VolumeSnapshotClass, and takes VirtualMachineSnapshots through LINSTOR. */

@@ -1,11 +1,15 @@
 package io.siterecovery.sandbox.quickstart;
 
 import io.siterecovery.sandbox.kafka.EmbeddedKafka;
+import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import io.siterecovery.sandbox.players.Delays;
 import io.siterecovery.sandbox.players.DrbdWorld;
+import io.siterecovery.sandbox.players.LinstorHttps;
+import io.siterecovery.sandbox.players.LinstorRest;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,6 +31,7 @@ public final class BareWorld implements AutoCloseable {
   private final Path folder;
   private final Map<Role, String> administrators;
 
+  private final List<WorkloadPlayers> players = new ArrayList<>();
   private final DrbdWorld drbd;
 
   private BareWorld(Path folder, Map<Role, String> administrators, Delays guests) {
@@ -67,8 +72,10 @@ public final class BareWorld implements AutoCloseable {
     estate.prepareClusters(List.of(ESTATE));
     for (SiteApi site : sites) {
       Role role = site.role();
-      cleanup.hold(
-          WorkloadPlayers.start(role.cluster(), administrator(role), drbd, guests, role.nodes()));
+      players.add(
+          cleanup.hold(
+              WorkloadPlayers.start(
+                  role.cluster(), administrator(role), drbd, guests, role.nodes())));
     }
     estate.place(MACHINES);
   }
@@ -88,6 +95,18 @@ public final class BareWorld implements AutoCloseable {
     EmbeddedKafka kafka = cleanup.hold(EmbeddedKafka.start(folder.resolve("kafka"), 0));
     return new OwnKafka(
         kafka.bootstrap(), new Messaging(kafka).prepareReplacement(kafka).passwords());
+  }
+
+  /** Starts a LINSTOR controller outside the clusters, which requires this token. */
+  public LinstorHttps startLinstor(String token) {
+    LinstorRest controller = new LinstorRest(drbd, World.SNAPSHOT);
+    players.forEach(site -> site.serveSnapshots(controller));
+    return cleanup.hold(new LinstorHttps(controller, token));
+  }
+
+  /** The guests' console logs at the primary site (0) or the DR site (1). */
+  public PodLogs logs(int site) {
+    return players.get(site).logs();
   }
 
   public DrbdWorld drbd() {

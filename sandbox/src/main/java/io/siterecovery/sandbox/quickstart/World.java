@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class World {
 
-  private static final Duration SNAPSHOT = Duration.ofMillis(300);
+  static final Duration SNAPSHOT = Duration.ofMillis(300);
 
   /** Shorter than on real nodes, whose other site needs minutes to boot. */
   private static final Duration NOT_READY_LIMIT = Duration.ofSeconds(15);

@@ -41,6 +41,8 @@ class TwoClustersE2E {
       in.dr.apply(emergency(NAMESPACE, "on-my-word", "shop", true));
       completes(in.dr, NAMESPACE, "on-my-word");
       in.world.powerOn("cluster1");
+      // A failback is refused while the VMI of the guest that lost power is still there.
+      await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, "shop"), String::isEmpty);
       healthy(in.dr, NAMESPACE, "shop");
       in.quorum.apply(failover(CANONICAL, QUORUM, "back", "shop", "cluster1"));
       completes(in.quorum, QUORUM, "back");

@@ -59,8 +59,8 @@ final class BareClusters implements AutoCloseable {
                   servers.get(0).administrator("players"),
                   servers.get(1).administrator("players"),
                   new Delays(GUEST, GUEST)));
-      pods(0, dir);
-      pods(1, dir);
+      pods(0, dir).serveLogs(world.logs(0));
+      pods(1, dir).serveLogs(world.logs(1));
       quorumPods = pods(2, dir);
       quorumPods.runOn("quorum-1");
     } catch (Exception | Error e) {

@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import io.siterecovery.tests.clusters.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -98,6 +99,10 @@ final class ChartPods implements AutoCloseable {
   void runOn(String node) {
     services.addKubelet(node);
     ownNode = node;
+  }
+
+  void serveLogs(PodLogs logs) {
+    services.serveLogs(logs);
   }
 
   private interface Look<T> {

@@ -11,11 +11,15 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
+import io.siterecovery.sandbox.kubernetes.api.ApiError;
+import io.siterecovery.sandbox.kubernetes.api.PodLogs;
 import io.siterecovery.sandbox.kubernetes.auth.CertificateAuthority;
 import io.siterecovery.sandbox.kubernetes.http.ForwardedPort;
+import io.siterecovery.sandbox.kubernetes.http.LogStream;
 import io.siterecovery.tests.clusters.RealCluster;
 import io.siterecovery.tests.clusters.TestCluster;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -44,6 +48,8 @@ import java.util.stream.Stream;
  */
 final class ChartServices implements AutoCloseable {
 
+  private static final int KUBELET_PORT = 10250;
+
   private final Vertx vertx = Vertx.vertx();
   private final NetClient connections = vertx.createNetClient();
   private final HttpClient probes =
@@ -56,6 +62,9 @@ final class ChartServices implements AutoCloseable {
   /** By UID, so a Service that is created again gets another address. */
   private final Map<String, String> addresses = new ConcurrentHashMap<>();
 
+  /** Stands for the kubelet's port on all nodes that name no other. */
+  private volatile int logPort;
+
   ChartServices(TestCluster server, KubernetesClient client, Supplier<String> newAddress) {
     this.client = client;
     this.newAddress = newAddress;
@@ -65,8 +74,11 @@ final class ChartServices implements AutoCloseable {
           .requestHandler(
               request -> {
                 String[] target = request.uri().split(":", 2);
+                int port = Integer.parseInt(target[1]);
                 Future<NetSocket> pod =
-                    connections.connect(Integer.parseInt(target[1]), onLoopback(target[0]));
+                    port == KUBELET_PORT
+                        ? connections.connect(logPort, "127.0.0.1")
+                        : connections.connect(port, onLoopback(target[0]));
                 pod.compose(_ -> request.toNetSocket())
                     .onSuccess(socket -> relay(socket, pod.result()))
                     .onFailure(_ -> request.connection().close());
@@ -76,8 +88,24 @@ final class ChartServices implements AutoCloseable {
     }
   }
 
-  /** Registers a node whose kubelet forwards the ports of pods, and does nothing else. */
-  void addKubelet(String node) {
+  /** Lets the kubelets of the simulated nodes serve these logs. */
+  void serveLogs(PodLogs logs) {
+    logPort =
+        kubelet(
+                "nodes",
+                request -> {
+                  String[] path = request.path().split("/", -1);
+                  try {
+                    new LogStream(vertx, logs.of(path[2], path[3], path[4]), request.response())
+                        .open();
+                  } catch (ApiError e) {
+                    request.response().setStatusCode(400).end(String.valueOf(e.getMessage()));
+                  }
+                })
+            .actualPort();
+  }
+
+  private HttpServer kubelet(String node, Handler<HttpServerRequest> handler) {
     var certificate = new CertificateAuthority(node, false).server();
     HttpServerOptions options =
         new HttpServerOptions()
@@ -87,12 +115,12 @@ final class ChartServices implements AutoCloseable {
                     .setCertValue(Buffer.buffer(certificate.certificatePem()))
                     .setKeyValue(Buffer.buffer(certificate.keyPem())))
             .addWebSocketSubProtocol(ForwardedPort.SUBPROTOCOL);
-    HttpServer kubelet =
-        vertx
-            .createHttpServer(options)
-            .requestHandler(this::forwardPort)
-            .listen(0, "127.0.0.1")
-            .await();
+    return vertx.createHttpServer(options).requestHandler(handler).listen(0, "127.0.0.1").await();
+  }
+
+  /** Registers a node whose kubelet forwards the ports of pods, and does nothing else. */
+  void addKubelet(String node) {
+    HttpServer kubelet = kubelet(node, this::forwardPort);
     client
         .resource(
             new NodeBuilder()

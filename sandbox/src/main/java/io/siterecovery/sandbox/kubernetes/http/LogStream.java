@@ -5,7 +5,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerResponse;
 
 /** Sends a container's log as it grows, until the container ends or the client leaves. */
-final class LogStream {
+public final class LogStream {
 
   private static final int INTERVAL_MILLIS = 100;
 
@@ -14,13 +14,13 @@ final class LogStream {
   private final HttpServerResponse response;
   private int sent;
 
-  LogStream(Vertx vertx, PodLogs.Log log, HttpServerResponse response) {
+  public LogStream(Vertx vertx, PodLogs.Log log, HttpServerResponse response) {
     this.vertx = vertx;
     this.log = log;
     this.response = response;
   }
 
-  void open() {
+  public void open() {
     response.setChunked(true).putHeader("Content-Type", "text/plain").writeHead();
     vertx.setPeriodic(0, INTERVAL_MILLIS, this::send);
   }
