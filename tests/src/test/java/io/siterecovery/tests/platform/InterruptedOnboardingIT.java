@@ -18,6 +18,7 @@ import io.siterecovery.tenants.core.DeploymentRequest;
 import io.siterecovery.tenants.core.DeploymentRequest.Cluster;
 import io.siterecovery.tenants.core.DeploymentRequest.Clusters;
 import io.siterecovery.tenants.core.Manifests;
+import io.siterecovery.tenants.core.ZoneProgress;
 import io.siterecovery.tenants.reconciler.DeploymentReconciler;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -349,7 +350,8 @@ class InterruptedOnboardingIT {
   private boolean isMade(String name) throws Exception {
     return get(world.onQuorum.get(ResourceKind.PROTECTION_ZONE, "dr-" + name, name))
             .map(KubernetesJson::tree)
-            .filter(zone -> zone.at("/status/phase").isTextual())
+            .filter(
+                zone -> zone.at("/status/conditions").toString().contains(ZoneProgress.PROVISIONED))
             .isPresent()
         && !find(ResourceKind.SECRET, PLATFORM, "order-" + name);
   }
