@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class GuestConsoles implements PodLogs {
 
-  private static final String CONTAINER = "guest-console-log";
+  static final String CONTAINER = "guest-console-log";
   private static final String BANNER = "\nSite Recovery test guest\n";
 
   private final DrbdHosts drbd;

@@ -13,6 +13,11 @@ import java.util.stream.Stream;
  */
 final class LauncherResources {
 
+  static final Map<String, ?> CONSOLE_LOG =
+      Map.of(
+          "requests", Map.of("cpu", "5m", "memory", "35M"),
+          "limits", Map.of("cpu", "15m", "memory", "60M"));
+
   private static final long MIB = 1L << 20;
 
   static Map<String, ?> of(GenericKubernetesResource vmi) {

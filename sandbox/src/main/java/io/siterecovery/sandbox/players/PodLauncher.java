@@ -200,16 +200,21 @@ final class PodLauncher {
             "restartPolicy",
             "Never",
             "containers",
-            List.of(
-                Map.of(
-                    "name",
-                    "compute",
-                    "image",
-                    "sandbox/virt-launcher",
-                    "resources",
-                    LauncherResources.of(vmi))),
+            containers(vmi),
             "volumes",
             volumes));
+  }
+
+  /** A real API server serves only the logs of containers that the pod has. */
+  private static List<Map<String, ?>> containers(GenericKubernetesResource vmi) {
+    Map<String, ?> compute = container("compute", LauncherResources.of(vmi));
+    return Boolean.TRUE.equals(vmi.get("spec", "domain", "devices", "logSerialConsole"))
+        ? List.of(compute, container(GuestConsoles.CONTAINER, LauncherResources.CONSOLE_LOG))
+        : List.of(compute);
+  }
+
+  private static Map<String, ?> container(String name, Map<String, ?> resources) {
+    return Map.of("name", name, "image", "sandbox/virt-launcher", "resources", resources);
   }
 
   static Map<String, ?> owner(String kind, String name, String uid) {
