@@ -36,33 +36,34 @@
     <!-- Makes jars, and therefore images, reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <vertx.version>5.1.6</vertx.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <kafka.version>4.3.1</kafka.version>
+    <vertx.version>5.2.4</vertx.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <kafka.version>4.4.0</kafka.version>
+    <!-- fabric8 8 needs Jackson 3: see docs/adr/0013-own-kubernetes-client.md. -->
     <fabric8.version>7.9.0</fabric8.version>
-    <jackson.version>2.21.5</jackson.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <logstash-encoder.version>9.0</logstash-encoder.version>
-    <log4j.version>2.25.4</log4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <cel.version>0.11.0</cel.version>
-    <bucket4j.version>8.19.0</bucket4j.version>
-    <caffeine.version>3.2.2</caffeine.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
-    <itu.version>1.14.0</itu.version>
+    <log4j.version>2.26.1</log4j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <cel.version>0.15.0</cel.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <itu.version>1.17.0</itu.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <record-builder.version>52</record-builder.version>
+    <record-builder.version>53</record-builder.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <archunit.version>1.5.0</archunit.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <google-java-format.version>1.30.0</google-java-format.version>
+    <archunit.version>1.5.1</archunit.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- The tests of `mvn verify`, as JUnit tag expressions. docs/internals/testing.md describes the tags. -->
     <unit.tests>none()</unit.tests>
@@ -153,17 +154,29 @@
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <java>
+              <includes><include>src/**/*.java</include></includes>
+              <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
+        </plugin>
         <!-- Writes an image's SBOM to its library directory. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
-          <version>2.9.1</version>
+          <version>2.9.3</version>
           <executions>
             <execution><id>bom</id><phase>package</phase><goals><goal>makeBom</goal></goals></execution>
           </executions>
@@ -180,20 +193,16 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <!-- On JDK 25, Maven compiles in its own process with the options in .mvn/jvm.config.
-                 Otherwise it forks the toolchain's javac with the -J options. -->
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-path,-serial,-this-escape,-processing,-requires-automatic,-classfile</arg>
               <arg>-Werror</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
             </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -205,7 +214,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -232,12 +241,17 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
+                <requireMavenVersion><version>3.10</version></requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,26)</version>
+                  <message>JDK 25 is required. Install it, and set JAVA_HOME to it.</message>
+                </requireJavaVersion>
                 <bannedDependencies>
                   <message>Every Vert.x artifact must have version ${vertx.version}, because they use one another's internal classes.</message>
                   <excludes><exclude>io.vertx</exclude></excludes>
@@ -252,7 +266,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <phase>verify</phase>
@@ -262,16 +276,6 @@
               <updatePomFile>true</updatePomFile>
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,26)</version></configuration>
           </execution>
         </executions>
       </plugin>
@@ -346,7 +350,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.4</version>
+            <version>3.8.1</version>
             <inherited>false</inherited>
             <executions>
               <execution>
@@ -379,7 +383,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.14</version>
+            <version>0.8.16</version>
             <configuration><propertyName>coverage.agent</propertyName></configuration>
             <executions>
               <execution>
@@ -408,17 +412,6 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:InvalidParam:OFF -Xep:AnnotateFormatMethod:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/generated-sources/.*</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -428,27 +421,6 @@
             </plugin>
           </plugins>
         </pluginManagement>
-      </build>
-    </profile>
-    <!-- `mvn spotless:check` and `spotless:apply`. The formatter itself needs a JDK >= 21 to run Maven; .ci/run gives it one. -->
-    <profile>
-      <id>format</id>
-      <activation><jdk>[21,)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <includes><include>src/**/*.java</include></includes>
-                <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
-                <removeUnusedImports/>
-              </java>
-            </configuration>
-          </plugin>
-        </plugins>
       </build>
     </profile>
   </profiles>

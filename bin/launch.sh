@@ -85,8 +85,8 @@ need_kubectl() {
 
 need_maven() {
     command -v mvn >/dev/null 2>&1 ||
-        die "Maven 3.8.7 or later is required for the build but was not found on the PATH." \
-            "Install it (Debian: apt-get install maven)."
+        die "Maven 3.10 or later is required for the build but was not found on the PATH." \
+            "Install it: https://maven.apache.org/install.html"
 }
 
 # True if something the build reads is newer than the stamp in $1.

@@ -49,14 +49,20 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>image</id>
             <phase>package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${project.basedir}/src/image/package.sh</executable>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>${project.basedir}/src/image/PackagedImage.java</argument>
+                <argument>${project.build.directory}/lib</argument>
+                <argument>${project.build.directory}/image</argument>
+                <argument>${project.basedir}/src/image</argument>
+              </arguments>
               <skip>${pgctl.image.skip}</skip>
             </configuration>
           </execution>

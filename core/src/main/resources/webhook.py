@@ -28,7 +28,7 @@ try:
 except (ValueError, KeyError, ssl.SSLError):
     fail(2, "url or ca.crt is invalid")
 if tls and os.environ.get("HOOK_CA"):
-    # Trust ca.crt as curl does. Python 3.13 rejects the many private CAs that lack an extension of RFC 5280.
+    # Trust ca.crt as curl does. Python rejects the many private CAs that lack an extension of RFC 5280.
     tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
     tls.verify_flags |= getattr(ssl, "VERIFY_X509_PARTIAL_CHAIN", 0)
 if url.scheme not in ("http", "https") or not url.hostname or url.username:

@@ -53,7 +53,7 @@ final class PageFiles {
   private static final String NOT_BUILT =
       """
       Site Manager is running, but was built without its web console because Node.js or the npm dependencies were missing.
-      Install Node.js 20.19 or later and rebuild: mvn -pl site-manager -am package
+      Install Node.js 26 or later and rebuild: mvn -pl site-manager -am package
       """;
 
   static void protect(RoutingContext context) {

@@ -30,7 +30,6 @@ import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.metadata.bootstrap.BootstrapDirectory;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
 import org.apache.kafka.metadata.storage.Formatter;
@@ -151,7 +150,7 @@ public final class EmbeddedKafka implements AutoCloseable {
             faults,
             sockets);
     ControllerServer controller =
-        new ControllerServer(shared, KafkaRaftServer.configSchema(), bootstrapMetadata(log));
+        new ControllerServer(shared, KafkaRaftServer.configSchema(), BootstrapMetadata.fromDirectory(log));
     BrokerServer broker = new BrokerServer(shared);
     try {
       controller.startup();
@@ -166,16 +165,6 @@ public final class EmbeddedKafka implements AutoCloseable {
 
   private static InetAddress loopback() throws UnknownHostException {
     return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-  }
-
-  private static BootstrapMetadata bootstrapMetadata(Path log) throws IOException {
-    try {
-      return new BootstrapDirectory(log.toString()).read();
-    } catch (IOException | RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IOException("cannot read " + log, e);
-    }
   }
 
   private static void format(Path log, String adminPassword) throws IOException {

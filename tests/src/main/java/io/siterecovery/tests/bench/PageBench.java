@@ -29,7 +29,7 @@ final class PageBench implements Callable<Integer> {
     Path page = home.resolve("site-manager/target/page");
     if (!Files.exists(page.resolve("built"))) {
       System.err.println(
-          "the console is not built: install Node.js 20.19 or later, then run"
+          "the console is not built: install Node.js 26 or later, then run"
               + " mvn -pl site-manager -am package");
       return 1;
     }

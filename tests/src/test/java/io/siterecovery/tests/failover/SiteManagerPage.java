@@ -240,7 +240,7 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
   /** The reason why the browser tests cannot run; empty if they can. */
   static String missing() {
     if (!Files.exists(BUILT.resolve("built"))) {
-      return "the web page was not built, because there is no Node.js 20.19 or later";
+      return "the web page was not built, because there is no Node.js 26 or later";
     }
     return chromium().isEmpty() ? "there is no chromium on the PATH" : "";
   }

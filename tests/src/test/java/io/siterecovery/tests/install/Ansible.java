@@ -16,7 +16,7 @@ final class Ansible {
     try {
       return command.replaceFirst(
           "ansible-playbook",
-          CondaPackages.python("3.13", "ansible==15.1.0", "kubernetes==37.0.3", "jsonpatch==1.49")
+          CondaPackages.python("3.15", "ansible==15.1.0", "kubernetes==37.0.3", "jsonpatch==1.49")
               .resolve("ansible-playbook")
               .toString());
     } catch (CondaPackages.Unavailable e) {

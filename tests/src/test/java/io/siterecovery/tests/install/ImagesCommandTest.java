@@ -38,7 +38,7 @@ class ImagesCommandTest {
       closed = socket.getLocalPort();
     }
     assertThat(run(1, "127.0.0.1:" + closed))
-        .contains("No container tool works", "Maven 3.8.7", "npm was not found")
+        .contains("No container tool works", "Maven 3.10", "npm was not found")
         .contains("The registry 127.0.0.1:" + closed + " is unreachable");
   }
 

@@ -54,7 +54,7 @@ class PageBuildIT {
     tool("node", "exit 1");
     Ended ended = run("site-manager/build-page web");
     assertThat(ended.exit()).isZero();
-    assertThat(ended.output()).contains("WITHOUT its web page", "Node.js 20.19");
+    assertThat(ended.output()).contains("WITHOUT its web page", "Node.js 26");
     assertThat(dir.resolve(MARKER)).doesNotExist();
     assertThat(ROOT.resolve("images/site-manager/Containerfile"))
         .content()

@@ -31,7 +31,6 @@ public final class Expression {
   private static final CelOptions OPTIONS =
       CelOptions.current()
           .enableHeterogeneousNumericComparisons(true)
-          .evaluateCanonicalTypesToNativeValues(true)
           .enableReservedIds(true)
           .build();
 
@@ -48,14 +47,14 @@ public final class Expression {
 
   private static final class Interpreter {
     static final CelRuntime INSTANCE =
-        CelRuntimeFactory.standardCelRuntimeBuilder()
+        CelRuntimeFactory.plannerRuntimeBuilder()
             .setOptions(OPTIONS)
             .addFunctionBindings(ResourceCheck.FUNCTIONS)
             .addLibraries(
                 CelExtensions.strings(),
                 CelExtensions.optional(),
-                CelExtensions.sets(OPTIONS),
-                CelExtensions.math(OPTIONS),
+                CelExtensions.sets(),
+                CelExtensions.math(),
                 CelExtensions.lists())
             .build();
   }
@@ -178,8 +177,8 @@ public final class Expression {
                 CelExtensions.strings(),
                 CelExtensions.optional(),
                 CelExtensions.bindings(),
-                CelExtensions.sets(OPTIONS),
-                CelExtensions.math(OPTIONS),
+                CelExtensions.sets(),
+                CelExtensions.math(),
                 CelExtensions.lists());
     variables.forEach(name -> builder.addVar(name, SimpleType.DYN));
     return builder.build();

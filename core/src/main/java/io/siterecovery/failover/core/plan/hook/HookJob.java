@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class HookJob {
 
   /** Has bash and timeout for probes, and Python for http hooks. */
-  public static final String DEFAULT_IMAGE = "docker.io/library/python:3.13-slim";
+  public static final String DEFAULT_IMAGE = "docker.io/library/python:3.15-slim";
 
   private static final Duration KEPT = Duration.ofDays(7);
   private static final String WEBHOOK = ProbeJob.script("/webhook.py");
