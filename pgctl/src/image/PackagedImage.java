@@ -95,10 +95,8 @@ final class PackagedImage {
         try (JarFile content = new JarFile(jar.toFile())) {
           // Timestamps in a jar change with every build, even if its classes do not.
           content.stream()
-              .forEach(
-                  entry ->
-                      sum.update(
-                          (entry.getName() + entry.getCrc()).getBytes(StandardCharsets.UTF_8)));
+              .forEach(entry ->
+                  sum.update((entry.getName() + entry.getCrc()).getBytes(StandardCharsets.UTF_8)));
         }
       }
     }
@@ -107,18 +105,17 @@ final class PackagedImage {
 
   private static boolean link(Path image) {
     return ToolProvider.findFirst("jlink")
-        .filter(
-            jlink ->
-                jlink.run(
-                        System.out,
-                        System.err,
-                        "--add-modules=java.base,java.logging",
-                        "--strip-debug",
-                        "--no-header-files",
-                        "--no-man-pages",
-                        "--compress=zip-9",
-                        "--output=" + image)
-                    == 0)
+        .filter(jlink ->
+            jlink.run(
+                    System.out,
+                    System.err,
+                    "--add-modules=java.base,java.logging",
+                    "--strip-debug",
+                    "--no-header-files",
+                    "--no-man-pages",
+                    "--compress=zip-9",
+                    "--output=" + image)
+                == 0)
         .isPresent();
   }
 
@@ -304,14 +301,13 @@ final class PackagedImage {
     try (Stream<Path> files = Files.walk(folder)) {
       files
           .sorted(java.util.Comparator.reverseOrder())
-          .forEach(
-              file -> {
-                try {
-                  Files.delete(file);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+          .forEach(file -> {
+            try {
+              Files.delete(file);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
     }
   }
 

@@ -92,9 +92,8 @@ record QuorumCluster(KubernetesClient client, String namespace) {
   /** If two brokers start at once, the first Secret wins. */
   private Map<String, String> readOrCreate(String name, Map<String, String> fresh) {
     return read(name)
-        .orElseGet(
-            () ->
-                entries(client.resource(secret(name, fresh)).createOr(_ -> named(name).require())));
+        .orElseGet(() ->
+            entries(client.resource(secret(name, fresh)).createOr(_ -> named(name).require())));
   }
 
   private Optional<Map<String, String>> read(String name) {
@@ -124,10 +123,9 @@ record QuorumCluster(KubernetesClient client, String namespace) {
             .addToLabels("app.kubernetes.io/part-of", "site-recovery")
             .addToLabels("app.kubernetes.io/managed-by", "site-recovery-broker")
             .endMetadata();
-    entries.forEach(
-        (key, value) ->
-            secret.addToData(
-                key, Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))));
+    entries.forEach((key, value) ->
+        secret.addToData(
+            key, Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))));
     return secret.build();
   }
 
@@ -135,10 +133,9 @@ record QuorumCluster(KubernetesClient client, String namespace) {
     Map<String, String> entries = new HashMap<>();
     secret
         .getData()
-        .forEach(
-            (key, value) ->
-                entries.put(
-                    key, new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8)));
+        .forEach((key, value) ->
+            entries.put(
+                key, new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8)));
     return entries;
   }
 }

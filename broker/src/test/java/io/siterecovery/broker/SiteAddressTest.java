@@ -51,12 +51,11 @@ class SiteAddressTest {
 
     List<Node> nodes =
         IntStream.rangeClosed(1, 7)
-            .mapToObj(
-                number ->
-                    YAML.unmarshal(
-                        "status: {addresses: [{type: Hostname, address: n}, {type: InternalIP, address: 10.0.0.%d}]}"
-                            .formatted(number),
-                        Node.class))
+            .mapToObj(number ->
+                YAML.unmarshal(
+                    "status: {addresses: [{type: Hostname, address: n}, {type: InternalIP, address: 10.0.0.%d}]}"
+                        .formatted(number),
+                    Node.class))
             .toList();
     SiteAddress address =
         SiteAddress.ofNodePort(service("{port: 9094, nodePort: 30001}", "{}"), nodes, "10.0.0.7");

@@ -257,12 +257,11 @@ final class ClusterWatch {
     if (change.kind() == WatchedKind.DRBD_VOLUME) {
       frontends
           .changed(change.namespace(), change.name(), (CustomResourceFact) fact)
-          .forEach(
-              (name, volume) ->
-                  publish(
-                      WatchedKind.PERSISTENT_VOLUME,
-                      key(WatchedKind.PERSISTENT_VOLUME, "", name),
-                      volume));
+          .forEach((name, volume) ->
+              publish(
+                  WatchedKind.PERSISTENT_VOLUME,
+                  key(WatchedKind.PERSISTENT_VOLUME, "", name),
+                  volume));
     }
   }
 
@@ -295,12 +294,11 @@ final class ClusterWatch {
     }
     states
         .settled()
-        .onSuccess(
-            published -> {
-              if (!stopped && progress.isComplete()) {
-                monitor.completeness(true, progress.missing());
-              }
-            });
+        .onSuccess(published -> {
+          if (!stopped && progress.isComplete()) {
+            monitor.completeness(true, progress.missing());
+          }
+        });
   }
 
   private String source() {

@@ -49,12 +49,11 @@ final class CommonFacts {
     /** The names of all objects, except volumes whose PVC is not in these namespaces. */
     List<String> namesFor(Predicate<String> namespaces) {
       List<String> names = new ArrayList<>(others);
-      volumesByNamespace.forEach(
-          (namespace, volumes) -> {
-            if (namespaces.test(namespace)) {
-              names.addAll(volumes);
-            }
-          });
+      volumesByNamespace.forEach((namespace, volumes) -> {
+        if (namespaces.test(namespace)) {
+          names.addAll(volumes);
+        }
+      });
       return names;
     }
   }

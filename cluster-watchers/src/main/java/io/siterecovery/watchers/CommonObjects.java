@@ -116,12 +116,11 @@ final class CommonObjects extends VerticleBase {
     }
 
     void send(Consumer<Listener> notification) {
-      memberContext.runOnContext(
-          now -> {
-            if (!closed) {
-              notification.accept(listener);
-            }
-          });
+      memberContext.runOnContext(now -> {
+        if (!closed) {
+          notification.accept(listener);
+        }
+      });
     }
 
     @Override

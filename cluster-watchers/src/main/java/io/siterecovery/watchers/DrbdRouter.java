@@ -104,12 +104,11 @@ final class DrbdRouter {
     Set<String> known = new HashSet<>();
     for (String resource : owners.resources()) {
       read.subscribe(resource, listener)
-          .forEach(
-              (node, state) -> {
-                NodeResource at = new NodeResource(node, resource);
-                known.add(key(at));
-                route(at, state);
-              });
+          .forEach((node, state) -> {
+            NodeResource at = new NodeResource(node, resource);
+            known.add(key(at));
+            route(at, state);
+          });
     }
     removeUnknown(known);
     publish(last);
@@ -238,12 +237,11 @@ final class DrbdRouter {
     public void changed(NodeResource at, long offset) {
       pending.add(at.node(), offset);
       promptUntil = System.nanoTime() + PROMPT_AFTER_A_CHANGE.toNanos();
-      onTenantContext(
-          () -> {
-            if (site != null) {
-              routeLatest(site, at);
-            }
-          });
+      onTenantContext(() -> {
+        if (site != null) {
+          routeLatest(site, at);
+        }
+      });
       heartbeats.stateFollows();
     }
 
@@ -261,12 +259,11 @@ final class DrbdRouter {
     }
 
     private void onTenantContext(Runnable work) {
-      context.runOnContext(
-          now -> {
-            if (!stopped) {
-              work.run();
-            }
-          });
+      context.runOnContext(now -> {
+        if (!stopped) {
+          work.run();
+        }
+      });
     }
   }
 }

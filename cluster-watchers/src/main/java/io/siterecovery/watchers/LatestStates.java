@@ -121,20 +121,18 @@ final class LatestStates {
         .caughtUp()
         .timeout(READ_BACK.toMillis(), TimeUnit.MILLISECONDS)
         .onFailure(failure -> subscription.close())
-        .onSuccess(
-            done -> {
-              complete.set(true);
-              term = subscription.position();
-              lastOffset = term - 1;
-              found.forEach(
-                  (key, event) -> {
-                    latest.put(key, checksum(event));
-                    each.accept(key, Objects.requireNonNull(event.data()));
-                  });
-              // The subscription keeps a reference to this map for as long as it is
-              // open.
-              found.clear();
-            });
+        .onSuccess(done -> {
+          complete.set(true);
+          term = subscription.position();
+          lastOffset = term - 1;
+          found.forEach((key, event) -> {
+            latest.put(key, checksum(event));
+            each.accept(key, Objects.requireNonNull(event.data()));
+          });
+          // The subscription keeps a reference to this map for as long as it is
+          // open.
+          found.clear();
+        });
   }
 
   /** Handles a record that was appended after the read-back: ours, or another writer's. */
@@ -265,15 +263,14 @@ final class LatestStates {
         data == null || value == null
             ? outlet.writer().publish(topic, key, data, headers)
             : outlet.writer().publish(topic, key, data, value, headers);
-    written.onComplete(
-        result -> {
-          if (result.succeeded()) {
-            settle(number);
-            unacknowledged.remove(key, number);
-          } else {
-            failed(key, data, source, number, result.cause());
-          }
-        });
+    written.onComplete(result -> {
+      if (result.succeeded()) {
+        settle(number);
+        unacknowledged.remove(key, number);
+      } else {
+        failed(key, data, source, number, result.cause());
+      }
+    });
   }
 
   private void failed(

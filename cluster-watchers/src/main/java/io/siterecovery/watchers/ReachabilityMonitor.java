@@ -123,20 +123,19 @@ final class ReachabilityMonitor {
         .probe(DEADLINE)
         .compose(alive -> identify())
         .compose(identified -> checkPermission())
-        .onComplete(
-            result -> {
-              probing = false;
-              if (stopped) {
-                return;
-              }
-              doubt = result.failed();
-              update(Optional.ofNullable(result.cause()));
-              timer =
-                  tenant
-                      .vertx()
-                      .setTimer(
-                          (doubt ? INTERVAL_AFTER_FAILURE : INTERVAL).toMillis(), fired -> probe());
-            });
+        .onComplete(result -> {
+          probing = false;
+          if (stopped) {
+            return;
+          }
+          doubt = result.failed();
+          update(Optional.ofNullable(result.cause()));
+          timer =
+              tenant
+                  .vertx()
+                  .setTimer(
+                      (doubt ? INTERVAL_AFTER_FAILURE : INTERVAL).toMillis(), fired -> probe());
+        });
   }
 
   /**
@@ -148,12 +147,11 @@ final class ReachabilityMonitor {
         .identify()
         .onSuccess(identity -> whenIdentified.run())
         .<Void>mapEmpty()
-        .recover(
-            refused ->
-                refused instanceof KubernetesFailure failed
-                        && failed.reason() == KubernetesFailure.Reason.WRONG_CLUSTER
-                    ? Future.failedFuture(failed)
-                    : Future.succeededFuture());
+        .recover(refused ->
+            refused instanceof KubernetesFailure failed
+                    && failed.reason() == KubernetesFailure.Reason.WRONG_CLUSTER
+                ? Future.failedFuture(failed)
+                : Future.succeededFuture());
   }
 
   /**
@@ -167,11 +165,10 @@ final class ReachabilityMonitor {
     return cluster
         .tryToList(ResourceKind.NODE)
         .timeout(DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
-        .recover(
-            e ->
-                CredentialRejection.of(e).isPresent()
-                    ? Future.failedFuture(e)
-                    : Future.succeededFuture());
+        .recover(e ->
+            CredentialRejection.of(e).isPresent()
+                ? Future.failedFuture(e)
+                : Future.succeededFuture());
   }
 
   private void update(Optional<Throwable> thrown) {

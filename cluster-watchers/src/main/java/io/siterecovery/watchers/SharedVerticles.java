@@ -48,13 +48,11 @@ final class SharedVerticles<V extends VerticleBase> {
   private static <V extends VerticleBase> Entry<V> deploy(Vertx vertx, V verticle) {
     Promise<String> deployed = Promise.promise();
     // A verticle deployed from a tenant's context would be undeployed with that tenant.
-    Thread.startVirtualThread(
-        () ->
-            vertx
-                .deployVerticle(
-                    verticle,
-                    new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
-                .onComplete(deployed));
+    Thread.startVirtualThread(() ->
+        vertx
+            .deployVerticle(
+                verticle, new DeploymentOptions().setThreadingModel(ThreadingModel.VIRTUAL_THREAD))
+            .onComplete(deployed));
     return new Entry<>(verticle, deployed.future());
   }
 }

@@ -249,13 +249,12 @@ final class SiteStates extends VerticleBase {
 
   private Map<String, RoutedBeat> heartbeats() {
     Map<String, RoutedBeat> heartbeats = new HashMap<>();
-    agents.forEach(
-        (node, progress) -> {
-          RoutedBeat heartbeat = progress.lastHeartbeat();
-          if (heartbeat != null) {
-            heartbeats.put(node, heartbeat);
-          }
-        });
+    agents.forEach((node, progress) -> {
+      RoutedBeat heartbeat = progress.lastHeartbeat();
+      if (heartbeat != null) {
+        heartbeats.put(node, heartbeat);
+      }
+    });
     return Map.copyOf(heartbeats);
   }
 

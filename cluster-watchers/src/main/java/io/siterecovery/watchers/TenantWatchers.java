@@ -99,44 +99,41 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
   Future<TenantWatchers> start() {
     Map<String, ReachabilityFact> before = new HashMap<>();
     Future<Void> factsRead =
-        facts.readBack(
-            (key, data) -> {
-              if (data instanceof ReachabilityFact fact) {
-                before.put(key, fact);
-              } else if (data instanceof PersistentVolumeFact volume) {
-                owners.put(key, volume);
-              } else if (data instanceof ConfigurationFact) {
-                referredTo.add(FactKey.parse(key).kind());
-              } else if (data instanceof VirtualMachineFact vm) {
-                observed(vm);
-              } else if (data instanceof CustomResourceFact resource) {
-                drbdVolume(FactKey.parse(key), resource);
-              }
-            });
+        facts.readBack((key, data) -> {
+          if (data instanceof ReachabilityFact fact) {
+            before.put(key, fact);
+          } else if (data instanceof PersistentVolumeFact volume) {
+            owners.put(key, volume);
+          } else if (data instanceof ConfigurationFact) {
+            referredTo.add(FactKey.parse(key).kind());
+          } else if (data instanceof VirtualMachineFact vm) {
+            observed(vm);
+          } else if (data instanceof CustomResourceFact resource) {
+            drbdVolume(FactKey.parse(key), resource);
+          }
+        });
     Future<CommonObjects> onPrimary = enter(tenant.primary());
     Future<CommonObjects> onDr = enter(tenant.dr());
     return Future.all(factsRead, routed.readBack((key, data) -> {}), onPrimary, onDr)
-        .compose(
-            done -> {
-              removeOtherClusters();
-              List<KubernetesCluster> replaced = replaced(before);
-              replaced.forEach(site -> before.remove(site.name()));
-              watch(tenant.primary(), onPrimary.result(), before);
-              watch(tenant.dr(), onDr.result(), before);
-              watch(tenant.quorum(), null, before);
-              // Only now that the facts are marked as incomplete: their removal would
-              // otherwise read as deletions.
-              replaced.forEach(this::removePredecessor);
-              return Future.all(facts.settled(), routed.settled());
-            })
-        .compose(
-            done -> {
-              watches.forEach(ClusterWatch::start);
-              watches.forEach(watch -> watch.watchConfiguration(referredTo));
-              routeIfKnown(tenant.primary());
-              routeIfKnown(tenant.dr());
-              return currentHeartbeats();
-            })
+        .compose(done -> {
+          removeOtherClusters();
+          List<KubernetesCluster> replaced = replaced(before);
+          replaced.forEach(site -> before.remove(site.name()));
+          watch(tenant.primary(), onPrimary.result(), before);
+          watch(tenant.dr(), onDr.result(), before);
+          watch(tenant.quorum(), null, before);
+          // Only now that the facts are marked as incomplete: their removal would
+          // otherwise read as deletions.
+          replaced.forEach(this::removePredecessor);
+          return Future.all(facts.settled(), routed.settled());
+        })
+        .compose(done -> {
+          watches.forEach(ClusterWatch::start);
+          watches.forEach(watch -> watch.watchConfiguration(referredTo));
+          routeIfKnown(tenant.primary());
+          routeIfKnown(tenant.dr());
+          return currentHeartbeats();
+        })
         .onFailure(failed -> leave())
         .map(done -> this);
   }
@@ -174,21 +171,19 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
   public Future<?> stop() {
     stopped = true;
     Promise<Void> done = Promise.promise();
-    context.runOnContext(
-        now -> {
-          watches.forEach(ClusterWatch::stop);
-          leave();
-          monitors.values().forEach(ReachabilityMonitor::stop);
-          routers.values().forEach(DrbdRouter::stop);
-          Future.all(facts.settled(), routed.settled())
-              .timeout(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-              .onComplete(
-                  flushed -> {
-                    facts.close();
-                    routed.close();
-                    done.complete();
-                  });
-        });
+    context.runOnContext(now -> {
+      watches.forEach(ClusterWatch::stop);
+      leave();
+      monitors.values().forEach(ReachabilityMonitor::stop);
+      routers.values().forEach(DrbdRouter::stop);
+      Future.all(facts.settled(), routed.settled())
+          .timeout(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .onComplete(flushed -> {
+            facts.close();
+            routed.close();
+            done.complete();
+          });
+    });
     return done.future();
   }
 
@@ -223,13 +218,12 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
   /** The sites whose facts came from another physical cluster than the current one. */
   private List<KubernetesCluster> replaced(Map<String, ReachabilityFact> before) {
     return Stream.of(tenant.primary(), tenant.dr())
-        .filter(
-            site -> {
-              ReachabilityFact last = before.get(site.name());
-              return last != null
-                  && !last.siteId().isEmpty()
-                  && site.siteId().filter(id -> !id.equals(last.siteId())).isPresent();
-            })
+        .filter(site -> {
+          ReachabilityFact last = before.get(site.name());
+          return last != null
+              && !last.siteId().isEmpty()
+              && site.siteId().filter(id -> !id.equals(last.siteId())).isPresent();
+        })
         .toList();
   }
 
@@ -354,12 +348,11 @@ final class TenantWatchers implements TenantPart, ClusterWatch.Listener {
     }
     cluster
         .siteId()
-        .ifPresent(
-            siteId -> {
-              DrbdRouter router =
-                  new DrbdRouter(tenant, sites, name, siteId, owners, routed, this::isInDoubt);
-              routers.put(name, router);
-              router.start();
-            });
+        .ifPresent(siteId -> {
+          DrbdRouter router =
+              new DrbdRouter(tenant, sites, name, siteId, owners, routed, this::isInDoubt);
+          routers.put(name, router);
+          router.start();
+        });
   }
 }

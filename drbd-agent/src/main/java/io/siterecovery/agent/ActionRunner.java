@@ -231,9 +231,8 @@ final class ActionRunner {
                   .state(request.resource(), false)
                   .filter(state -> state.role().is(Role.SECONDARY))
                   .flatMap(state -> peer(state, request))
-                  .filter(
-                      peer ->
-                          !peer.connection().is(CONNECTED) && !peer.connection().is(STAND_ALONE))
+                  .filter(peer ->
+                      !peer.connection().is(CONNECTED) && !peer.connection().is(STAND_ALONE))
                   .isPresent();
       if (mayBeArmed) {
         reconnect(request);

@@ -60,11 +60,10 @@ final class CommandRunner implements AutoCloseable {
    */
   void run(List<String> command, Consumer<Optional<Output>> done) {
     try {
-      executor.execute(
-          () -> {
-            Optional<Output> output = run(command);
-            loop.execute(() -> done.accept(output));
-          });
+      executor.execute(() -> {
+        Optional<Output> output = run(command);
+        loop.execute(() -> done.accept(output));
+      });
     } catch (RejectedExecutionException e) {
       loop.execute(() -> done.accept(Optional.empty()));
     }

@@ -87,11 +87,10 @@ public final class DrbdAgent implements AutoCloseable {
     this.network = new NetworkProbe(config, commands);
     this.actions = config.actions().map(this::actions);
     this.requests =
-        actions.map(
-            target ->
-                new ActionTopic(
-                    config,
-                    (request, backlog) -> loop.execute(() -> target.received(request, backlog))));
+        actions.map(target ->
+            new ActionTopic(
+                config,
+                (request, backlog) -> loop.execute(() -> target.received(request, backlog))));
     this.goneNodes = new RemovedNodeCleaner(config, topic, loop);
     this.guard = config.kubernetes().map(access -> new NodeGuard(config, access, loop));
   }
@@ -112,10 +111,8 @@ public final class DrbdAgent implements AutoCloseable {
 
   /** Starts the agent without waiting. It runs until it is closed. */
   public void start() {
-    loop.execute(
-        () ->
-            guard.ifPresentOrElse(
-                first -> first.start(this::startReporting), this::startReporting));
+    loop.execute(() ->
+        guard.ifPresentOrElse(first -> first.start(this::startReporting), this::startReporting));
   }
 
   /** Waits for the startup taint, because on a busy node all of this competes with it for CPU. */

@@ -160,19 +160,18 @@ final class NodeActions {
   }
 
   private void lookUp(DrbdActionRequest request, int attempts) {
-    threads.execute(
-        () -> {
-          try {
-            Optional<Owner> owner = owners.confirm(request);
-            loop.execute(() -> start(request, owner, null));
-          } catch (IOException | InterruptedException | RuntimeException e) {
-            if (attempts > 1) {
-              loop.later(LOOKUP_RETRY, () -> lookUp(request, attempts - 1));
-            } else {
-              loop.execute(() -> start(request, Optional.empty(), e));
-            }
-          }
-        });
+    threads.execute(() -> {
+      try {
+        Optional<Owner> owner = owners.confirm(request);
+        loop.execute(() -> start(request, owner, null));
+      } catch (IOException | InterruptedException | RuntimeException e) {
+        if (attempts > 1) {
+          loop.later(LOOKUP_RETRY, () -> lookUp(request, attempts - 1));
+        } else {
+          loop.execute(() -> start(request, Optional.empty(), e));
+        }
+      }
+    });
   }
 
   private void start(
@@ -208,11 +207,10 @@ final class NodeActions {
       resource.running = running;
     }
     Set<Integer> peersBehind = published.map(ActionGuard::peersBehind).orElse(Set.of());
-    threads.execute(
-        () -> {
-          Report report = run(running, resource, owner, history, peersBehind);
-          loop.later(STREAM_LAG, () -> finish(running, resource, report));
-        });
+    threads.execute(() -> {
+      Report report = run(running, resource, owner, history, peersBehind);
+      loop.later(STREAM_LAG, () -> finish(running, resource, report));
+    });
   }
 
   /** DRBD may have forgotten more blocks since the request was made. */
@@ -287,19 +285,18 @@ final class NodeActions {
         || !disarmed.add(request.resource() + "/" + request.peer().nodeId())) {
       return;
     }
-    threads.execute(
-        () -> {
-          try {
-            runner.disarm(request);
-          } catch (Drbdsetup.Failure e) {
-            LOG.atWarn()
-                .addKeyValue("node", node)
-                .addKeyValue("resource", request.resource())
-                .addKeyValue("reason", printable(String.valueOf(e.getMessage())))
-                .log(
-                    "--discard-my-data may still be armed; run drbdadm disconnect and drbdadm connect for the resource");
-          }
-        });
+    threads.execute(() -> {
+      try {
+        runner.disarm(request);
+      } catch (Drbdsetup.Failure e) {
+        LOG.atWarn()
+            .addKeyValue("node", node)
+            .addKeyValue("resource", request.resource())
+            .addKeyValue("reason", printable(String.valueOf(e.getMessage())))
+            .log(
+                "--discard-my-data may still be armed; run drbdadm disconnect and drbdadm connect for the resource");
+      }
+    });
   }
 
   /**
@@ -310,12 +307,11 @@ final class NodeActions {
     runner.stop();
     resources.values().stream()
         .map(resource -> resource.running)
-        .forEach(
-            running -> {
-              if (running != null) {
-                running.wake().complete(null);
-              }
-            });
+        .forEach(running -> {
+          if (running != null) {
+            running.wake().complete(null);
+          }
+        });
     threads.shutdown();
     try {
       boolean _ = threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -174,11 +174,10 @@ final class NodeGuard implements AutoCloseable {
 
   private void call(Supplier<Outcome> work, @Nullable Warning sent) {
     try {
-      calls.execute(
-          () -> {
-            Outcome outcome = work.get();
-            loop.execute(() -> ended(outcome, sent));
-          });
+      calls.execute(() -> {
+        Outcome outcome = work.get();
+        loop.execute(() -> ended(outcome, sent));
+      });
     } catch (RejectedExecutionException e) {
       calling = false;
     }
@@ -364,11 +363,10 @@ final class NodeGuard implements AutoCloseable {
   private String message(Warning warning) {
     String resources =
         warning.reasons().entrySet().stream()
-            .map(
-                entry ->
-                    entry.getKey().isEmpty()
-                        ? entry.getValue()
-                        : entry.getKey() + " (" + entry.getValue() + ")")
+            .map(entry ->
+                entry.getKey().isEmpty()
+                    ? entry.getValue()
+                    : entry.getKey() + " (" + entry.getValue() + ")")
             .collect(Collectors.joining("; "));
     String release = "kubectl annotate node %s %s=".formatted(node, NodeObject.RELEASE);
     return switch (warning.kind()) {

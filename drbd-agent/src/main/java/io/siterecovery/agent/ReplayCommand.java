@@ -74,12 +74,11 @@ final class ReplayCommand {
     ObjectNode resources = result.putObject("resources");
     replay
         .states()
-        .forEach(
-            (name, state) -> {
-              ObjectNode tree = (ObjectNode) EventCodec.tree(state);
-              tree.remove(STAMPS);
-              resources.set(name, tree);
-            });
+        .forEach((name, state) -> {
+          ObjectNode tree = (ObjectNode) EventCodec.tree(state);
+          tree.remove(STAMPS);
+          resources.set(name, tree);
+        });
     result.put("lines", replay.lines());
     result.put("unparsed", replay.unparsed().total());
     result.set("unknownKeys", JSON.valueToTree(replay.unknown().keys()));

@@ -171,9 +171,8 @@ final class StatisticsPoller {
           }
           output
               .filter(CommandRunner.Output::succeeded)
-              .flatMap(
-                  reported ->
-                      ShowDocument.read(reported.stdout(), supervisor.versions().showsDefaults()))
+              .flatMap(reported ->
+                  ShowDocument.read(reported.stdout(), supervisor.versions().showsDefaults()))
               .ifPresentOrElse(
                   view::configured,
                   () ->

@@ -64,10 +64,9 @@ final class StatusCommand {
   }
 
   private static String reason(Optional<CommandRunner.Output> dump) {
-    return dump.map(
-            reported ->
-                StreamEnd.of(Optional.of(reported.exitCode()), reported.stderr().lines().toList())
-                    .text())
+    return dump.map(reported ->
+            StreamEnd.of(Optional.of(reported.exitCode()), reported.stderr().lines().toList())
+                .text())
         .orElse("drbdsetup could not be run or timed out");
   }
 

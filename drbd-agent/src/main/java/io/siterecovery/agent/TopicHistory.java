@@ -105,12 +105,11 @@ final class TopicHistory {
       }
     }
     Map<String, NodeRecords> nodes = new TreeMap<>();
-    lastRecordTimes.forEach(
-        (node, at) ->
-            nodes.put(
-                node,
-                new NodeRecords(
-                    resources.getOrDefault(node, Set.of()), heartbeats.contains(node), at)));
+    lastRecordTimes.forEach((node, at) ->
+        nodes.put(
+            node,
+            new NodeRecords(
+                resources.getOrDefault(node, Set.of()), heartbeats.contains(node), at)));
     return new Result.Read(
         nodes, ownStates.values().stream().flatMap(TopicHistory::decode).toList());
   }

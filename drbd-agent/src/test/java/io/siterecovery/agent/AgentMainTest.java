@@ -89,7 +89,8 @@ class AgentMainTest {
             # STEP 01 a mark
             change resource name:r0 role:Secondary
             nonsense
-            change resource name:r0 role:Prim""");
+            change resource name:r0 role:Prim\
+            """);
     assertThat(run("replay", recording.toString())).isZero();
     JsonNode result = result();
     assertThat(result.at("/resources/r0/role").asText()).isEqualTo("Secondary");

@@ -149,11 +149,10 @@ class NodeActionsTest {
   @Test
   void disarms_a_discard_that_a_killed_agent_may_have_left() throws IOException {
     DrbdActionRequest request = request("a", DISCARD_DIVERGED_DATA, "r0");
-    loop.execute(
-        () -> {
-          actions.restarted("i2");
-          actions.received(request, true);
-        });
+    loop.execute(() -> {
+      actions.restarted("i2");
+      actions.received(request, true);
+    });
     until(() -> commands().size() == 2);
     assertThat(commands()).containsExactly("disconnect r0 1", "connect r0 1");
     assertThat(results).isEmpty();

@@ -45,12 +45,11 @@ record LocalCommands(Duration limit) implements NodeCommands {
 
   private static Future<String> read(InputStream stream) {
     FutureTask<String> text =
-        new FutureTask<>(
-            () -> {
-              try (stream) {
-                return new String(stream.readNBytes(MAX_BYTES), UTF_8);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (stream) {
+            return new String(stream.readNBytes(MAX_BYTES), UTF_8);
+          }
+        });
     Thread.ofPlatform().daemon().start(text);
     return text;
   }

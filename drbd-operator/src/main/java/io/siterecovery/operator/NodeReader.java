@@ -67,13 +67,12 @@ final class NodeReader implements NodeFacts {
         .filter(path -> path.endsWith(csi) || path.endsWith(local))
         .findFirst()
         .or(() -> byLink(name))
-        .<Disk>map(
-            path ->
-                new Disk.Device(
-                    path,
-                    Long.parseLong(
-                        shell.output(
-                            "read the disk's size", List.of("blockdev", "--getsize64", path)))))
+        .<Disk>map(path ->
+            new Disk.Device(
+                path,
+                Long.parseLong(
+                    shell.output(
+                        "read the disk's size", List.of("blockdev", "--getsize64", path)))))
         .orElseGet(Disk.Absent::new);
   }
 

@@ -175,11 +175,10 @@ public final class OperatorMain {
           .filter(address -> address.getAddress().length == 4)
           .map(InetAddress::getHostAddress)
           .min(Comparator.naturalOrder())
-          .orElseThrow(
-              () ->
-                  new IllegalArgumentException(
-                      "this node has no interface %s with an IPv4 address; correct REPLICATION_INTERFACE"
-                          .formatted(nic)));
+          .orElseThrow(() ->
+              new IllegalArgumentException(
+                  "this node has no interface %s with an IPv4 address; correct REPLICATION_INTERFACE"
+                      .formatted(nic)));
     } catch (SocketException e) {
       throw new IllegalArgumentException("cannot read interface " + nic + ": " + e, e);
     }

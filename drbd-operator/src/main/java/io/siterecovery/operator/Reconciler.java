@@ -52,13 +52,12 @@ final class Reconciler implements AutoCloseable {
   /** The same for objects that concern several keys. */
   <T> SharedIndexInformer<T> watchAll(
       SharedIndexInformer<T> informer, Function<T, List<String>> keysOf) {
-    informer.exceptionHandler(
-        (_, failure) -> {
-          log.atWarn()
-              .addKeyValue("reason", failure.toString())
-              .log("cannot watch the API server; retrying");
-          return true;
-        });
+    informer.exceptionHandler((_, failure) -> {
+      log.atWarn()
+          .addKeyValue("reason", failure.toString())
+          .log("cannot watch the API server; retrying");
+      return true;
+    });
     informer.addEventHandler(
         new ResourceEventHandler<T>() {
           @Override

@@ -29,11 +29,9 @@ record Shell(NodeCommands node) {
   Map<String, Replica> replicas() {
     String purpose = "read DRBD's state; check that the node has loaded the DRBD 9 module";
     return Replica.parse(output(purpose, Replica.DUMP) + "\n")
-        .orElseThrow(
-            () ->
-                new Failure(
-                    "cannot read DRBD's state: the output of drbdsetup events2"
-                        + " is incomplete"));
+        .orElseThrow(() ->
+            new Failure(
+                "cannot read DRBD's state: the output of drbdsetup events2" + " is incomplete"));
   }
 
   void perform(NodeStep.Run step) {

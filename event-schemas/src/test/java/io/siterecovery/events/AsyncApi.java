@@ -149,14 +149,13 @@ final class AsyncApi {
   }
 
   private static void settings(ObjectNode configuration, Map<String, String> settings) {
-    settings.forEach(
-        (name, value) -> {
-          if (name.equals("cleanup.policy")) {
-            configuration.putArray(name).add(value);
-          } else {
-            configuration.put(name, Long.parseLong(value));
-          }
-        });
+    settings.forEach((name, value) -> {
+      if (name.equals("cleanup.policy")) {
+        configuration.putArray(name).add(value);
+      } else {
+        configuration.put(name, Long.parseLong(value));
+      }
+    });
   }
 
   private ObjectNode message(TenantTopic.Carried event) throws IOException {
@@ -253,16 +252,14 @@ final class AsyncApi {
     if (definitions != null) {
       definitions
           .properties()
-          .forEach(
-              definition -> {
-                ObjectNode one = hoistedReferences(definition.getValue());
-                JsonNode before = schemas.get(definition.getKey());
-                if (before != null && !before.equals(one)) {
-                  throw new IllegalStateException(
-                      "two schemas of one name: " + definition.getKey());
-                }
-                schemas.set(definition.getKey(), one);
-              });
+          .forEach(definition -> {
+            ObjectNode one = hoistedReferences(definition.getValue());
+            JsonNode before = schemas.get(definition.getKey());
+            if (before != null && !before.equals(one)) {
+              throw new IllegalStateException("two schemas of one name: " + definition.getKey());
+            }
+            schemas.set(definition.getKey(), one);
+          });
     }
     return type.type();
   }
@@ -270,12 +267,11 @@ final class AsyncApi {
   private static ObjectNode hoistedReferences(JsonNode schema) {
     ObjectNode copy = schema.deepCopy();
     copy.findParents("$ref")
-        .forEach(
-            parent ->
-                ((ObjectNode) parent)
-                    .put(
-                        "$ref",
-                        parent.path("$ref").asText().replace("#/$defs/", "#/components/schemas/")));
+        .forEach(parent ->
+            ((ObjectNode) parent)
+                .put(
+                    "$ref",
+                    parent.path("$ref").asText().replace("#/$defs/", "#/components/schemas/")));
     return copy;
   }
 

@@ -87,9 +87,8 @@ class AsyncApiTest {
         .forEach(one -> assertThat(FIELDS.get("message")).containsAll(names(one)));
     document
         .path("components")
-        .forEach(
-            components ->
-                assertThat(names(components)).allMatch(name -> name.matches("[a-zA-Z0-9.\\-_]+")));
+        .forEach(components ->
+            assertThat(names(components)).allMatch(name -> name.matches("[a-zA-Z0-9.\\-_]+")));
     document
         .path("channels")
         .forEach(channel -> assertThat(channel.path("address").asText()).contains("{deployment}"));
@@ -106,13 +105,10 @@ class AsyncApiTest {
     document
         .path("components")
         .properties()
-        .forEach(
-            kind ->
-                names(kind.getValue())
-                    .forEach(
-                        name ->
-                            assertThat(referredTo)
-                                .contains("#/components/" + kind.getKey() + "/" + name)));
+        .forEach(kind ->
+            names(kind.getValue())
+                .forEach(name ->
+                    assertThat(referredTo).contains("#/components/" + kind.getKey() + "/" + name)));
   }
 
   @Test

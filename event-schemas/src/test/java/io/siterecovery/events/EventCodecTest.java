@@ -138,11 +138,10 @@ class EventCodecTest {
   @Test
   void two_values_in_one_and_an_unknown_type_are_refused() throws Exception {
     String heartbeat = Published.golden(EventType.AGENT_BEAT).toString();
-    assertThatThrownBy(
-            () ->
-                EventCodec.decode(
-                    EventType.AGENT_BEAT.type(),
-                    (heartbeat + heartbeat).getBytes(StandardCharsets.UTF_8)))
+    assertThatThrownBy(() ->
+            EventCodec.decode(
+                EventType.AGENT_BEAT.type(),
+                (heartbeat + heartbeat).getBytes(StandardCharsets.UTF_8)))
         .isInstanceOf(EventCodec.Unreadable.class);
     assertThatThrownBy(() -> EventCodec.decode("io.example.v1", new byte[0]))
         .isInstanceOf(EventCodec.Unreadable.class)

@@ -148,12 +148,11 @@ class ReleasedTest {
     document
         .at("/components/messages")
         .fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (name.startsWith("io.siterecovery.")) {
-                types.add(name);
-              }
-            });
+        .forEachRemaining(name -> {
+          if (name.startsWith("io.siterecovery.")) {
+            types.add(name);
+          }
+        });
     assertThat(types).isNotEmpty();
     return types;
   }

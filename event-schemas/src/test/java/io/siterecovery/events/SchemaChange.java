@@ -107,27 +107,25 @@ final class SchemaChange {
     JsonNode old = before.path("properties");
     JsonNode now = after.path("properties");
     old.properties()
-        .forEach(
-            property -> {
-              String name = property.getKey();
-              if (now.has(name)) {
-                compare(path + "/" + name, property.getValue(), now.path(name));
-              } else {
-                reported(path + "/" + name, "is gone");
-              }
-            });
+        .forEach(property -> {
+          String name = property.getKey();
+          if (now.has(name)) {
+            compare(path + "/" + name, property.getValue(), now.path(name));
+          } else {
+            reported(path + "/" + name, "is gone");
+          }
+        });
     JsonNode others = before.path("additionalProperties");
     now.fieldNames()
-        .forEachRemaining(
-            name -> {
-              if (!old.has(name) && !others.isMissingNode()) {
-                reported(
-                    path + "/" + name,
-                    "is new, and old readers have another use for names that"
-                        + " they do not know: "
-                        + others);
-              }
-            });
+        .forEachRemaining(name -> {
+          if (!old.has(name) && !others.isMissingNode()) {
+            reported(
+                path + "/" + name,
+                "is new, and old readers have another use for names that"
+                    + " they do not know: "
+                    + others);
+          }
+        });
   }
 
   /**

@@ -29,15 +29,14 @@ final class StreamChange {
     released
         .path("channels")
         .properties()
-        .forEach(
-            channel -> {
-              JsonNode now = present.path("channels").path(channel.getKey());
-              if (now.isMissingNode()) {
-                breaks.add(channel.getKey() + ": the topic is gone");
-              } else {
-                channel(channel.getKey(), channel.getValue(), now);
-              }
-            });
+        .forEach(channel -> {
+          JsonNode now = present.path("channels").path(channel.getKey());
+          if (now.isMissingNode()) {
+            breaks.add(channel.getKey() + ": the topic is gone");
+          } else {
+            channel(channel.getKey(), channel.getValue(), now);
+          }
+        });
   }
 
   private void channel(String path, JsonNode before, JsonNode after) {
@@ -56,16 +55,15 @@ final class StreamChange {
     before
         .path("messages")
         .properties()
-        .forEach(
-            message -> {
-              String where = path + "/" + message.getKey();
-              JsonNode other = after.path("messages").path(message.getKey());
-              if (other.isMissingNode()) {
-                breaks.add(where + ": is no longer told in this topic");
-              } else {
-                message(where, resolved(released, message.getValue()), resolved(present, other));
-              }
-            });
+        .forEach(message -> {
+          String where = path + "/" + message.getKey();
+          JsonNode other = after.path("messages").path(message.getKey());
+          if (other.isMissingNode()) {
+            breaks.add(where + ": is no longer told in this topic");
+          } else {
+            message(where, resolved(released, message.getValue()), resolved(present, other));
+          }
+        });
   }
 
   private void message(String path, JsonNode before, JsonNode after) {

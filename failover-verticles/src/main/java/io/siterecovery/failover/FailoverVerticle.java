@@ -69,15 +69,14 @@ final class FailoverVerticle extends VerticleBase {
     work = Optional.of(starting);
     metrics = Optional.of(counts);
     return Future.join(facts.caughtUp(), drbd.caughtUp())
-        .onSuccess(
-            _ -> {
-              starting.start();
-              // Vert.x cancels the timer when the verticle is undeployed.
-              vertx.setPeriodic(
-                  COUNT_INTERVAL.toMillis(),
-                  _ -> starting.unprotectedVms().ifPresent(counts::unprotected));
-              ready = true;
-            });
+        .onSuccess(_ -> {
+          starting.start();
+          // Vert.x cancels the timer when the verticle is undeployed.
+          vertx.setPeriodic(
+              COUNT_INTERVAL.toMillis(),
+              _ -> starting.unprotectedVms().ifPresent(counts::unprotected));
+          ready = true;
+        });
   }
 
   @Override

@@ -19,12 +19,11 @@ class BackgroundExecutorTest {
 
   @Test
   void a_foreground_task_waits_for_at_most_one_background_task() {
-    background.execute(
-        () -> {
-          ran.add("status 1");
-          foreground.execute(() -> ran.add("heartbeat 2"));
-          background.execute(() -> ran.add("status 3"));
-        });
+    background.execute(() -> {
+      ran.add("status 1");
+      foreground.execute(() -> ran.add("heartbeat 2"));
+      background.execute(() -> ran.add("status 3"));
+    });
     background.execute(() -> ran.add("status 2"));
     foreground.execute(() -> ran.add("heartbeat 1"));
 
@@ -50,10 +49,9 @@ class BackgroundExecutorTest {
 
   @Test
   void a_task_that_fails_does_not_stop_later_ones() {
-    background.execute(
-        () -> {
-          throw new IllegalStateException();
-        });
+    background.execute(() -> {
+      throw new IllegalStateException();
+    });
     background.execute(() -> ran.add("later"));
 
     assertThatIllegalStateException().isThrownBy(() -> foreground.pass(Duration.ZERO));

@@ -27,7 +27,8 @@ final class CompletionCommand implements Callable<Integer> {
           COMPREPLY=($(compgen -W "$("${COMP_WORDS[0]}" __complete "${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)" \\
               -- "${COMP_WORDS[COMP_CWORD]}"))
       }
-      complete -o default -F _pgctl pgctl bin/pgctl""";
+      complete -o default -F _pgctl pgctl bin/pgctl\
+      """;
 
   private static final String ZSH =
       """
@@ -37,7 +38,8 @@ final class CompletionCommand implements Callable<Integer> {
           found=("${(@f)$("${words[1]}" __complete "${(@)words[2,CURRENT]}" 2>/dev/null)}")
           compadd -a found || _files
       }
-      compdef _pgctl pgctl""";
+      compdef _pgctl pgctl\
+      """;
 
   @Parameters(index = "0", paramLabel = "bash|zsh", description = "Shell to print the script for.")
   private Shell shell = Shell.BASH;

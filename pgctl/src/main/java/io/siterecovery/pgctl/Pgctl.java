@@ -135,16 +135,14 @@ public final class Pgctl implements Callable<Integer> {
         name -> parser.addSubcommand(name, Objects.requireNonNull(COMMANDS.get(name)).get()));
     return withConverters(parser)
         .setParameterExceptionHandler(Pgctl::misused)
-        .setExecutionExceptionHandler(
-            (e, at, _) ->
-                switch (e) {
-                  case Failure failure -> failed(at.getErr(), failure.sentence());
-                  case JsonPath.Unsupported path ->
-                      failed(at.getErr(), String.valueOf(path.getMessage()));
-                  case UsageError misuse ->
-                      misused(new ParameterException(at, misuse.getMessage()));
-                  default -> throw e;
-                });
+        .setExecutionExceptionHandler((e, at, _) ->
+            switch (e) {
+              case Failure failure -> failed(at.getErr(), failure.sentence());
+              case JsonPath.Unsupported path ->
+                  failed(at.getErr(), String.valueOf(path.getMessage()));
+              case UsageError misuse -> misused(new ParameterException(at, misuse.getMessage()));
+              default -> throw e;
+            });
   }
 
   static CommandLine withConverters(CommandLine parser) {

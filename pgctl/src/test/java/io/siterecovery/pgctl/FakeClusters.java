@@ -149,14 +149,12 @@ public final class FakeClusters implements AutoCloseable {
 
   private void read(HttpExchange exchange, String key) throws IOException {
     ObjectNode list = ResourceJson.mapper().createObjectNode();
-    objects.forEach(
-        (path, object) -> {
-          String collection = path.replaceFirst("/[^/]+$", "");
-          if (key.equals(collection)
-              || key.equals(collection.replaceFirst("/namespaces/[^/]+", ""))) {
-            list.withArray("/items").add(object);
-          }
-        });
+    objects.forEach((path, object) -> {
+      String collection = path.replaceFirst("/[^/]+$", "");
+      if (key.equals(collection) || key.equals(collection.replaceFirst("/namespaces/[^/]+", ""))) {
+        list.withArray("/items").add(object);
+      }
+    });
     boolean exists = objects.containsKey(key) || !key.matches(".*/namespaces/[^/]+/[^/]+/[^/]+");
     respond(exchange, exists ? 200 : 404, objects.getOrDefault(key, list));
   }

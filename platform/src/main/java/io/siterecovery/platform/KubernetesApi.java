@@ -59,12 +59,11 @@ public interface KubernetesApi {
       @Nullable String labelSelector,
       Predicate<JsonNode> condition) {
     return list(kind, namespace, labelSelector)
-        .map(
-            found ->
-                found.stream()
-                    .filter(object -> condition.test(KubernetesJson.tree(object)))
-                    .map(object -> object.getMetadata().getName())
-                    .toList());
+        .map(found ->
+            found.stream()
+                .filter(object -> condition.test(KubernetesJson.tree(object)))
+                .map(object -> object.getMetadata().getName())
+                .toList());
   }
 
   Future<GenericKubernetesResource> create(ResourceKind kind, GenericKubernetesResource object);

@@ -54,12 +54,11 @@ public final class Meters implements AutoCloseable {
    */
   public void gauge(Metric metric, Map<Label, String> labels, Supplier<? extends Number> value) {
     check(metric, Kind.GAUGE);
-    registered(
-        () ->
-            Gauge.builder(metric.meterName(), value::get)
-                .description(metric.description())
-                .tags(tags(metric, labels))
-                .register(registry));
+    registered(() ->
+        Gauge.builder(metric.meterName(), value::get)
+            .description(metric.description())
+            .tags(tags(metric, labels))
+            .register(registry));
   }
 
   /** Removes a gauge whose subject is gone. */
@@ -74,22 +73,20 @@ public final class Meters implements AutoCloseable {
   public void counter(Metric metric, LongSupplier value) {
     check(metric, Kind.COUNTER);
     // Micrometer holds the object weakly and the function strongly, so the function has the value.
-    registered(
-        () ->
-            FunctionCounter.builder(metric.meterName(), metric, _ -> (double) value.getAsLong())
-                .description(metric.description())
-                .tags(tags(metric, Map.of()))
-                .register(registry));
+    registered(() ->
+        FunctionCounter.builder(metric.meterName(), metric, _ -> (double) value.getAsLong())
+            .description(metric.description())
+            .tags(tags(metric, Map.of()))
+            .register(registry));
   }
 
   public void count(Metric metric, Map<Label, String> labels) {
     check(metric, Kind.COUNTER);
-    registered(
-            () ->
-                Counter.builder(metric.meterName())
-                    .description(metric.description())
-                    .tags(tags(metric, labels))
-                    .register(registry))
+    registered(() ->
+            Counter.builder(metric.meterName())
+                .description(metric.description())
+                .tags(tags(metric, labels))
+                .register(registry))
         .ifPresent(Counter::increment);
   }
 
@@ -100,12 +97,11 @@ public final class Meters implements AutoCloseable {
    */
   public void record(Metric metric, Map<Label, String> labels, double amount) {
     check(metric, Kind.SUMMARY);
-    registered(
-            () ->
-                DistributionSummary.builder(metric.meterName())
-                    .description(metric.description())
-                    .tags(tags(metric, labels))
-                    .register(registry))
+    registered(() ->
+            DistributionSummary.builder(metric.meterName())
+                .description(metric.description())
+                .tags(tags(metric, labels))
+                .register(registry))
         .ifPresent(summary -> summary.record(amount));
   }
 

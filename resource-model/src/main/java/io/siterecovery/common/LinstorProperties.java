@@ -35,10 +35,9 @@ public final class LinstorProperties {
   public static List<String> advice(String storageClass, Map<String, String> parameters) {
     return REQUIRED.stream()
         .filter(property -> !property.isIn(parameters))
-        .map(
-            property ->
-                "With storage class %s, %s. Run: linstor controller set-property %s %s. Then recreate the class at both sites with the parameter %s%3$s: \"%4$s\""
-                    .formatted(storageClass, property.risk, property.key, property.value, PREFIX))
+        .map(property ->
+            "With storage class %s, %s. Run: linstor controller set-property %s %s. Then recreate the class at both sites with the parameter %s%3$s: \"%4$s\""
+                .formatted(storageClass, property.risk, property.key, property.value, PREFIX))
         .toList();
   }
 

@@ -14,10 +14,9 @@ public final class OutOfService {
   public static boolean isReady(JsonNode node) {
     return node.at("/status/conditions")
         .valueStream()
-        .anyMatch(
-            condition ->
-                condition.path("type").asText().equals("Ready")
-                    && condition.path("status").asText().equals("True"));
+        .anyMatch(condition ->
+            condition.path("type").asText().equals("Ready")
+                && condition.path("status").asText().equals("True"));
   }
 
   public static boolean isMarked(JsonNode node) {

@@ -65,11 +65,9 @@ public record PemCertificate(String certificate, String key) {
   public PemCertificate issue(List<String> hosts) throws IOException, GeneralSecurityException {
     GeneralName[] names =
         hosts.stream()
-            .map(
-                host ->
-                    new GeneralName(
-                        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName,
-                        host))
+            .map(host ->
+                new GeneralName(
+                    IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
             .toArray(GeneralName[]::new);
     KeyPair keys = newKeys();
     X509Certificate authority = Pem.leaf(certificate);

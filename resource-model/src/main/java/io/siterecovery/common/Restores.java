@@ -88,10 +88,8 @@ public final class Restores {
         .filter(name -> !name.equals(vm.at("/metadata/name").asText()))
         .findFirst()
         .map("shared with VM "::concat)
-        .or(
-            () ->
-                Optional.of("shareable")
-                    .filter(_ -> device(vm, volume).path("shareable").asBoolean()));
+        .or(() ->
+            Optional.of("shareable").filter(_ -> device(vm, volume).path("shareable").asBoolean()));
   }
 
   private static JsonNode device(JsonNode vm, String volume) {

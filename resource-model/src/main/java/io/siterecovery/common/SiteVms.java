@@ -55,10 +55,8 @@ public record SiteVms(
 
   Optional<FencingAnnotation> token(String deployment, String name) {
     return Optional.ofNullable(vms.get(name))
-        .flatMap(
-            vm ->
-                FencingAnnotation.parse(
-                    vm.at("/metadata/annotations").path(ApiGroups.CLAIM).asText()))
+        .flatMap(vm ->
+            FencingAnnotation.parse(vm.at("/metadata/annotations").path(ApiGroups.CLAIM).asText()))
         .filter(token -> token.deployment().equals(deployment));
   }
 }

@@ -112,9 +112,8 @@ public final class BootOrder {
    */
   public Map<String, Set<String>> waitingToStop(Predicate<String> down) {
     Map<String, Set<String>> before = new HashMap<>();
-    after.forEach(
-        (vm, others) ->
-            others.forEach(o -> before.computeIfAbsent(o, _ -> new HashSet<>()).add(vm)));
+    after.forEach((vm, others) ->
+        others.forEach(o -> before.computeIfAbsent(o, _ -> new HashSet<>()).add(vm)));
     return waiting(down, before, group -> -group);
   }
 
@@ -204,11 +203,10 @@ public final class BootOrder {
       }
     }
     unsound.addAll(reported);
-    unordered.forEach(
-        (vm, others) ->
-            after
-                .getOrDefault(vm, new HashSet<>())
-                .removeIf(o -> others.contains(o) && !chain(o, vm, unordered).isEmpty()));
+    unordered.forEach((vm, others) ->
+        after
+            .getOrDefault(vm, new HashSet<>())
+            .removeIf(o -> others.contains(o) && !chain(o, vm, unordered).isEmpty()));
   }
 
   /**

@@ -162,11 +162,10 @@ public final class DataLossText {
     return Optional.ofNullable(loss.countedBytes())
         .filter(counted -> counted > 0)
         // Marks between connected replicas can be left over, so they are no lower bound.
-        .map(
-            counted ->
-                loss.lastContact() == null
-                    ? "about " + bytes(counted) + ", possibly more"
-                    : "at least " + bytes(counted));
+        .map(counted ->
+            loss.lastContact() == null
+                ? "about " + bytes(counted) + ", possibly more"
+                : "at least " + bytes(counted));
   }
 
   private static boolean isInFlightOnly(DataLoss loss) {

@@ -51,19 +51,14 @@ public final class DataLosses {
   public static Optional<LastContact> together(List<LastContact> contacts) {
     return contacts.stream()
         .min(Comparator.comparing(LastContact::time))
-        .filter(
-            first ->
-                contacts.stream()
-                    .allMatch(
-                        c ->
-                            c.cluster().equals(first.cluster())
-                                && !c.time().isAfter(first.time().plus(SAME_OUTAGE))))
-        .map(
-            first ->
-                new LastContact(
-                    first.cluster(),
-                    first.time(),
-                    contacts.stream().allMatch(LastContact::inSync)));
+        .filter(first ->
+            contacts.stream()
+                .allMatch(c ->
+                    c.cluster().equals(first.cluster())
+                        && !c.time().isAfter(first.time().plus(SAME_OUTAGE))))
+        .map(first ->
+            new LastContact(
+                first.cluster(), first.time(), contacts.stream().allMatch(LastContact::inSync)));
   }
 
   /** Empty if any of the losses lacks the value. */

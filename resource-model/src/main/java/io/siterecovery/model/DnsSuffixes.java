@@ -18,9 +18,8 @@ public record DnsSuffixes(List<String> domains) {
     return new DnsSuffixes(
         Stream.of(text.split(",", -1))
             .map(domain -> domain.strip().toLowerCase(Locale.ROOT).replaceAll("^\\.|\\.$", ""))
-            .filter(
-                domain ->
-                    domain.length() <= Names.SUBDOMAIN_LENGTH && domain.matches(Names.SUBDOMAIN))
+            .filter(domain ->
+                domain.length() <= Names.SUBDOMAIN_LENGTH && domain.matches(Names.SUBDOMAIN))
             .toList());
   }
 

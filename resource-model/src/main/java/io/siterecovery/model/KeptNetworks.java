@@ -62,11 +62,10 @@ public record KeptNetworks(
     Map<Set<String>, String> examples = new LinkedHashMap<>();
     byVm.forEach((vm, attached) -> examples.putIfAbsent(attached, vm));
     return examples.entrySet().stream()
-        .flatMap(
-            one ->
-                examples.entrySet().stream()
-                    .filter(other -> Collections.disjoint(one.getKey(), other.getKey()))
-                    .map(other -> one.getValue() + " and " + other.getValue()))
+        .flatMap(one ->
+            examples.entrySet().stream()
+                .filter(other -> Collections.disjoint(one.getKey(), other.getKey()))
+                .map(other -> one.getValue() + " and " + other.getValue()))
         .findFirst()
         .map(
             "%.400s share no network and would need a gateway, which test networks do not have"

@@ -85,12 +85,11 @@ record NetworkReport(List<KeptNetworks> tests) {
         "Networks that were kept",
         List.of("Production network", "Isolated replacement, without DHCP, gateway or DNS", "VMs"),
         members.entrySet().stream()
-            .map(
-                one ->
-                    row(
-                        one.getKey().getFirst(),
-                        one.getKey().getLast() + " (" + kind() + ")",
-                        String.join(", ", one.getValue()))));
+            .map(one ->
+                row(
+                    one.getKey().getFirst(),
+                    one.getKey().getLast() + " (" + kind() + ")",
+                    String.join(", ", one.getValue()))));
   }
 
   private String kind() {

@@ -95,9 +95,8 @@ public record ReportDocument(String title, List<Finding> findings, List<Section>
 
   static List<Cell> row(@Nullable Object... values) {
     return Stream.of(values)
-        .map(
-            value ->
-                value instanceof Cell cell ? cell : new Cell(Objects.toString(value, ""), null))
+        .map(value ->
+            value instanceof Cell cell ? cell : new Cell(Objects.toString(value, ""), null))
         .toList();
   }
 

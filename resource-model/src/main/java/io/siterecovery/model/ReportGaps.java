@@ -65,10 +65,9 @@ final class ReportGaps {
         step -> step.isGroup() && step.state() == StepState.SUCCEEDED && step.child() == null);
     List<String> byTaint =
         RunReport.orEmpty(status.outcomes()).stream()
-            .filter(
-                group ->
-                    !isVersion1
-                        && group.confirmedBy() == GroupOutcome.Confirmation.OUT_OF_SERVICE_TAINT)
+            .filter(group ->
+                !isVersion1
+                    && group.confirmedBy() == GroupOutcome.Confirmation.OUT_OF_SERVICE_TAINT)
             .map(GroupOutcome::group)
             .toList();
     add(

@@ -192,12 +192,9 @@ public final class ResourceJson {
         && value.isObject()) {
       value
           .properties()
-          .forEach(
-              entry ->
-                  requireElement(
-                      path + "." + entry.getKey(),
-                      entry.getValue(),
-                      map.getActualTypeArguments()[1]));
+          .forEach(entry ->
+              requireElement(
+                  path + "." + entry.getKey(), entry.getValue(), map.getActualTypeArguments()[1]));
     }
   }
 

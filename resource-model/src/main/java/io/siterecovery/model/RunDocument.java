@@ -104,14 +104,13 @@ final class RunDocument {
         "Plans",
         List.of("Plan", "Result", "Recovery time", "Objective", "Run with its steps and approvals"),
         RunReport.orEmpty(report.plans()).stream()
-            .map(
-                plan ->
-                    row(
-                        plan.plan(),
-                        result(plan.result()),
-                        plan.rtoSeconds() == null ? null : duration(plan.rtoSeconds()),
-                        objective(plan),
-                        plan.run())));
+            .map(plan ->
+                row(
+                    plan.plan(),
+                    result(plan.result()),
+                    plan.rtoSeconds() == null ? null : duration(plan.rtoSeconds()),
+                    objective(plan),
+                    plan.run())));
   }
 
   private static Cell result(RecoveryRunStatus.Result result) {
@@ -188,13 +187,12 @@ final class RunDocument {
         groups()
             .filter(step -> step.attempt() > 0 && report.committedAt() != null)
             .filter(step -> step.rule() != null || step.dataLoss() != null)
-            .map(
-                step ->
-                    row(
-                        step.name(),
-                        losses.find(step.name()).map(this::loss).orElse(null),
-                        evidence(step),
-                        Objects.requireNonNullElse(step.overrides(), "none"))));
+            .map(step ->
+                row(
+                    step.name(),
+                    losses.find(step.name()).map(this::loss).orElse(null),
+                    evidence(step),
+                    Objects.requireNonNullElse(step.overrides(), "none"))));
   }
 
   private String loss(GroupLosses.Loss loss) {
@@ -238,14 +236,13 @@ final class RunDocument {
         "Approvals and decisions",
         List.of("Time", "Step", "Decision", "User", "Reason"),
         report.decisions().stream()
-            .map(
-                one ->
-                    row(
-                        time(one.at()),
-                        one.step(),
-                        decided(one.action()),
-                        user(one.user()),
-                        one.reason())));
+            .map(one ->
+                row(
+                    time(one.at()),
+                    one.step(),
+                    decided(one.action()),
+                    user(one.user()),
+                    one.reason())));
   }
 
   private static String decided(Action action) {

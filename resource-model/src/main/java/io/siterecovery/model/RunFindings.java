@@ -195,14 +195,13 @@ record RunFindings(RunReport report, GroupLosses losses) {
         Stream.concat(
                 shown.stream()
                     .limit(MAX_NAMES)
-                    .map(
-                        plan ->
-                            "%s: %s."
-                                .formatted(
-                                    plan.plan(),
-                                    compared(
-                                        Objects.requireNonNull(plan.objectiveSeconds()),
-                                        plan.rtoSeconds()))),
+                    .map(plan ->
+                        "%s: %s."
+                            .formatted(
+                                plan.plan(),
+                                compared(
+                                    Objects.requireNonNull(plan.objectiveSeconds()),
+                                    plan.rtoSeconds()))),
                 Stream.ofNullable(whole)
                     .map(seconds -> "The whole recovery took %s.".formatted(duration(seconds))))
             .collect(Collectors.joining("\n")));

@@ -86,35 +86,32 @@ record TestDocument(String name, String uid, TestFailoverSpec spec, TestFailover
 
   private Optional<Finding> earlierData() {
     return Optional.ofNullable(status.earlierData())
-        .map(
-            which ->
-                new Finding(
-                    Tone.WARNING,
-                    "This test of an earlier time does not show whether the group can fail over now.",
-                    "Data: " + cause(which)));
+        .map(which ->
+            new Finding(
+                Tone.WARNING,
+                "This test of an earlier time does not show whether the group can fail over now.",
+                "Data: " + cause(which)));
   }
 
   private Optional<Finding> recoveryTime() {
     return Optional.ofNullable(report().recoverySeconds())
-        .map(
-            seconds ->
-                new Finding(
-                    Tone.NEUTRAL,
-                    "All test VMs were running after %s.".formatted(duration(seconds)),
-                    "Measured from the start of the first one. A recovery time objective applies only to a recovery plan."));
+        .map(seconds ->
+            new Finding(
+                Tone.NEUTRAL,
+                "All test VMs were running after %s.".formatted(duration(seconds)),
+                "Measured from the start of the first one. A recovery time objective applies only to a recovery plan."));
   }
 
   private Optional<Finding> isolation() {
     return Optional.ofNullable(report().isolation())
         .filter(isolation -> !isolation.state().equals("Isolated"))
-        .map(
-            isolation ->
-                new Finding(
-                    Tone.WARNING,
-                    isolation.state().equals("NotIsolated")
-                        ? "The pod network of the test namespace was not isolated."
-                        : "The isolation of the test namespace's pod network was not verified.",
-                    cause(isolation.message())));
+        .map(isolation ->
+            new Finding(
+                Tone.WARNING,
+                isolation.state().equals("NotIsolated")
+                    ? "The pod network of the test namespace was not isolated."
+                    : "The isolation of the test namespace's pod network was not verified.",
+                cause(isolation.message())));
   }
 
   private Finding copies() {

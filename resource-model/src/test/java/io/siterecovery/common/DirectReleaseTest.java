@@ -27,26 +27,26 @@ class DirectReleaseTest {
       delimiter = '|',
       textBlock =
           """
-      on 3     | fenced 2  | east 3   | released
-      on 3     | -         | east 3   | released
-      on 3     | on 1      | east 3   | released
-      on 3     | running 3 | east 3   | it runs at the other site
-      on 3     | -         | west 5   | its group is active on west
-      on 3     | fenced 2  | moving 4 | its group has no active site
-      on 3     | fenced 2  | none     | its group has no active site
-      on 3     | halted 4  | east 3   | its group is frozen
-      on 3     | fenced 2  | left 3   | a failover has not recovered it
-      on 0     | halted 5  | west 5   | its group is active on west
-      on 0     | halted 0  | east 3   | released
-      on 0     | halted 0  | left 3   | a failover may be recovering it
-      on 0     | -         | east 3   | the other site cannot be checked
-      fenced 4 | running 5 | west 5   | released
-      on 3     | fenced 2  | -        | released
-      on 3     | on 5      | -        | it is set to run at the other site
-      on 3     | fenced 5  | -        | it may have failed over to the other site
-      on 3     | halted 3  | -        | it may have failed over to the other site
-      on 3     | -         | -        | the other site cannot be checked
-      """)
+          on 3     | fenced 2  | east 3   | released
+          on 3     | -         | east 3   | released
+          on 3     | on 1      | east 3   | released
+          on 3     | running 3 | east 3   | it runs at the other site
+          on 3     | -         | west 5   | its group is active on west
+          on 3     | fenced 2  | moving 4 | its group has no active site
+          on 3     | fenced 2  | none     | its group has no active site
+          on 3     | halted 4  | east 3   | its group is frozen
+          on 3     | fenced 2  | left 3   | a failover has not recovered it
+          on 0     | halted 5  | west 5   | its group is active on west
+          on 0     | halted 0  | east 3   | released
+          on 0     | halted 0  | left 3   | a failover may be recovering it
+          on 0     | -         | east 3   | the other site cannot be checked
+          fenced 4 | running 5 | west 5   | released
+          on 3     | fenced 2  | -        | released
+          on 3     | on 5      | -        | it is set to run at the other site
+          on 3     | fenced 5  | -        | it may have failed over to the other site
+          on 3     | halted 3  | -        | it may have failed over to the other site
+          on 3     | -         | -        | the other site cannot be checked
+          """)
   void a_vm_is_released_only_where_it_may_run(
       String here, String other, String owner, String result) {
     DirectRelease release =

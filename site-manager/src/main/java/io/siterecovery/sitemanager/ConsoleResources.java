@@ -51,23 +51,20 @@ final class ConsoleResources {
     Map<Scope, Map<String, String>> next = Optional.ofNullable(relisted).orElse(present);
     Map<Scope, Map<String, String>> last = present;
     StringBuilder events = new StringBuilder();
-    last.forEach(
-        (scope, objects) -> {
-          Set<String> left = next.getOrDefault(scope, Map.of()).keySet();
-          objects.keySet().stream()
-              .filter(name -> !left.contains(name))
-              .forEach(name -> events.append(event(scope, name, null)));
-        });
-    next.forEach(
-        (scope, objects) -> {
-          Map<String, String> known = last.getOrDefault(scope, Map.of());
-          objects.forEach(
-              (name, object) -> {
-                if (!object.equals(known.get(name))) {
-                  events.append(event(scope, name, object));
-                }
-              });
-        });
+    last.forEach((scope, objects) -> {
+      Set<String> left = next.getOrDefault(scope, Map.of()).keySet();
+      objects.keySet().stream()
+          .filter(name -> !left.contains(name))
+          .forEach(name -> events.append(event(scope, name, null)));
+    });
+    next.forEach((scope, objects) -> {
+      Map<String, String> known = last.getOrDefault(scope, Map.of());
+      objects.forEach((name, object) -> {
+        if (!object.equals(known.get(name))) {
+          events.append(event(scope, name, object));
+        }
+      });
+    });
     present = next;
     relisted = null;
     return events.toString();
@@ -85,10 +82,8 @@ final class ConsoleResources {
   Set<String> groups() {
     return present.entrySet().stream()
         .filter(entry -> entry.getKey().kind().equals("ProtectionGroup"))
-        .flatMap(
-            entry ->
-                entry.getValue().keySet().stream()
-                    .map(name -> entry.getKey().namespace() + "/" + name))
+        .flatMap(entry ->
+            entry.getValue().keySet().stream().map(name -> entry.getKey().namespace() + "/" + name))
         .collect(Collectors.toSet());
   }
 

@@ -142,22 +142,20 @@ final class DeploymentFeed {
     openedAt = clock.millis();
     FeedReader with = viewers.getFirst();
     calls.stream(with.session().token(), "/deployments/" + deployment + "/resources")
-        .compose(
-            request -> {
-              upstream = request;
-              return request.send();
-            })
-        .onComplete(
-            response -> {
-              connecting = false;
-              if (viewers.isEmpty()) {
-                disconnect();
-              } else if (response.succeeded()) {
-                read(with, response.result());
-              } else {
-                lost("the onboarding API is unreachable");
-              }
-            });
+        .compose(request -> {
+          upstream = request;
+          return request.send();
+        })
+        .onComplete(response -> {
+          connecting = false;
+          if (viewers.isEmpty()) {
+            disconnect();
+          } else if (response.succeeded()) {
+            read(with, response.result());
+          } else {
+            lost("the onboarding API is unreachable");
+          }
+        });
   }
 
   private void read(FeedReader with, HttpClientResponse response) {

@@ -88,11 +88,10 @@ final class FeedReader {
     }
     if (response.writeQueueFull()) {
       behind = true;
-      response.drainHandler(
-          _ -> {
-            behind = false;
-            caughtUp.run();
-          });
+      response.drainHandler(_ -> {
+        behind = false;
+        caughtUp.run();
+      });
       return;
     }
     write(part);

@@ -60,10 +60,9 @@ final class FeedRoutes {
     String namespace = Exchanges.name(context, "namespace");
     respond(
         context,
-        details.find(
-            key ->
-                key.kind().equals("StorageClass")
-                    || (DISKS.contains(key.kind()) && key.namespace().equals(namespace))));
+        details.find(key ->
+            key.kind().equals("StorageClass")
+                || (DISKS.contains(key.kind()) && key.namespace().equals(namespace))));
   }
 
   /** The DRBD replicas of a group's disks, and the node agents that report them. */
@@ -104,12 +103,11 @@ final class FeedRoutes {
     String namespace = Exchanges.name(context, "namespace");
     String group = Exchanges.name(context, "name");
     return details(deployment)
-        .find(
-            key ->
-                key.kind().equals("ProtectionGroup")
-                    && key.name().equals(group)
-                    && (key.namespace().equals(namespace)
-                        || key.cluster().equals(ConsoleObject.QUORUM)));
+        .find(key ->
+            key.kind().equals("ProtectionGroup")
+                && key.name().equals(group)
+                && (key.namespace().equals(namespace)
+                    || key.cluster().equals(ConsoleObject.QUORUM)));
   }
 
   private ResourceDetails details(String deployment) {

@@ -38,10 +38,9 @@ record NodeRoutes(SiteLogins sites) {
       if (!OutOfService.isMarked(node)) {
         new OutOfServiceCheck(name, login.site(), wanted -> get(login, wanted), Instant.now())
             .refusal(failedOver)
-            .ifPresent(
-                why -> {
-                  throw new RequestRefused(409, "The VMs were not restarted: " + why);
-                });
+            .ifPresent(why -> {
+              throw new RequestRefused(409, "The VMs were not restarted: " + why);
+            });
       }
       OutOfService.mark(node);
       UserClient.Response written =

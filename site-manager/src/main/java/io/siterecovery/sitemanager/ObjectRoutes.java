@@ -160,10 +160,9 @@ record ObjectRoutes(UserClient calls, AccessReviews access, SiteLogins sites) {
     return KINDS.stream()
         .filter(kind -> kind.plural().equals(plural))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "kind must be one of " + KINDS.stream().map(ResourceKind::plural).toList()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "kind must be one of " + KINDS.stream().map(ResourceKind::plural).toList()));
   }
 
   private static String suffix(RoutingContext context) {

@@ -72,25 +72,23 @@ final class PageFiles {
         .handler(StaticHandler.create(FOLDER + "/assets").setMaxAgeSeconds(FOREVER));
     router
         .getWithRegex("/docs/(?<page>runbook|site-manager|status)")
-        .handler(
-            context ->
-                context
-                    .response()
-                    .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8")
-                    .end(manual(String.valueOf(context.pathParam("page")))));
+        .handler(context ->
+            context
+                .response()
+                .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8")
+                .end(manual(String.valueOf(context.pathParam("page")))));
     boolean built = PageFiles.class.getResource("/" + FOLDER + "/index.html") != null;
     // The console's router resolves the URLs of its views.
     router
         .getWithRegex("/(onboard|deployments(/.*)?)?")
-        .handler(
-            context -> {
-              context.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
-              if (built) {
-                context.response().sendFile(FOLDER + "/index.html");
-              } else {
-                context.response().putHeader(HttpHeaders.CONTENT_TYPE, "text/plain").end(NOT_BUILT);
-              }
-            });
+        .handler(context -> {
+          context.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
+          if (built) {
+            context.response().sendFile(FOLDER + "/index.html");
+          } else {
+            context.response().putHeader(HttpHeaders.CONTENT_TYPE, "text/plain").end(NOT_BUILT);
+          }
+        });
   }
 
   /** The text of a page of the manual. The runbook includes the troubleshooting pages. */

@@ -45,11 +45,10 @@ final class ReplicaWatch {
     this.reportedAt = usedAt;
     this.timer = vertx.setPeriodic(CHECK_MS, _ -> closeIfIdle());
     calls.stream(token, "/deployments/" + deployment + "/replicas")
-        .compose(
-            request -> {
-              upstream = request;
-              return closed ? Future.failedFuture("closed") : request.send();
-            })
+        .compose(request -> {
+          upstream = request;
+          return closed ? Future.failedFuture("closed") : request.send();
+        })
         .onComplete(this::read, _ -> close());
   }
 
@@ -63,11 +62,10 @@ final class ReplicaWatch {
     return listed
         .future()
         .timeout(MAX_WAIT_SECONDS, TimeUnit.SECONDS)
-        .recover(
-            _ ->
-                Future.failedFuture(
-                    new RequestRefused(
-                        503, "the onboarding API has not sent the state of the replicas yet")));
+        .recover(_ ->
+            Future.failedFuture(
+                new RequestRefused(
+                    503, "the onboarding API has not sent the state of the replicas yet")));
   }
 
   private void read(HttpClientResponse response) {

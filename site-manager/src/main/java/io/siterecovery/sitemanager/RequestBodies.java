@@ -21,12 +21,11 @@ final class RequestBodies {
   static void hold(RoutingContext context) {
     HttpServerRequest request = context.request();
     request.pause();
-    context.addHeadersEndHandler(
-        _ -> {
-          if (!request.isEnded()) {
-            request.resume();
-          }
-        });
+    context.addHeadersEndHandler(_ -> {
+      if (!request.isEnded()) {
+        request.resume();
+      }
+    });
     context.next();
   }
 
@@ -52,16 +51,14 @@ final class RequestBodies {
     Buffer body = Buffer.buffer();
     Promise<Void> complete = Promise.promise();
     request
-        .handler(
-            chunk -> {
-              if (body.length() + chunk.length() > limit) {
-                complete.tryFail(
-                    new RequestRefused(
-                        413, "the request body must not exceed " + limit + " bytes"));
-              } else {
-                body.appendBuffer(chunk);
-              }
-            })
+        .handler(chunk -> {
+          if (body.length() + chunk.length() > limit) {
+            complete.tryFail(
+                new RequestRefused(413, "the request body must not exceed " + limit + " bytes"));
+          } else {
+            body.appendBuffer(chunk);
+          }
+        })
         .exceptionHandler(_ -> complete.tryFail(new HttpException(400)))
         .endHandler(complete::tryComplete)
         .resume();

@@ -40,18 +40,17 @@ final class ResourceDetails {
   /** The matching resources, in the form of the stream's events. */
   JsonArray find(Predicate<Key> wanted) {
     JsonArray found = new JsonArray();
-    objects.forEach(
-        (key, object) -> {
-          if (wanted.test(key)) {
-            found.add(
-                new JsonObject()
-                    .put("cluster", key.cluster())
-                    .put("kind", key.kind())
-                    .put("namespace", key.namespace())
-                    .put("name", key.name())
-                    .put("object", new JsonObject(object)));
-          }
-        });
+    objects.forEach((key, object) -> {
+      if (wanted.test(key)) {
+        found.add(
+            new JsonObject()
+                .put("cluster", key.cluster())
+                .put("kind", key.kind())
+                .put("namespace", key.namespace())
+                .put("name", key.name())
+                .put("object", new JsonObject(object)));
+      }
+    });
     return found;
   }
 }

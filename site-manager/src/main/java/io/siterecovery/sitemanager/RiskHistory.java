@@ -90,15 +90,14 @@ final class RiskHistory {
   JsonObject shown(long now) {
     long from = now - KEPT_MS;
     JsonObject shown = new JsonObject();
-    groups.forEach(
-        (group, changes) -> {
-          forget(changes, from);
-          if (changes.stream().anyMatch(c -> c.bytes() == null || c.bytes() > 0)) {
-            JsonArray all = new JsonArray();
-            changes.forEach(c -> all.add(JsonArray.of(c.at(), c.bytes())));
-            shown.put(group, all);
-          }
-        });
+    groups.forEach((group, changes) -> {
+      forget(changes, from);
+      if (changes.stream().anyMatch(c -> c.bytes() == null || c.bytes() > 0)) {
+        JsonArray all = new JsonArray();
+        changes.forEach(c -> all.add(JsonArray.of(c.at(), c.bytes())));
+        shown.put(group, all);
+      }
+    });
     JsonArray breaks = new JsonArray();
     gaps.stream()
         .filter(gap -> gap[1] > from)

@@ -107,15 +107,14 @@ final class UserClient {
             "SITE_RECOVERY_QUORUM_KUBECONFIG");
     settings
         .sites()
-        .forEach(
-            (id, site) ->
-                sites.put(
-                    id,
-                    new Server(
-                        site.server(),
-                        site.server().getHost(),
-                        trusting(vertx, site.certificateAuthority()),
-                        SiteAddress.SETTING + " (chart value sites)")));
+        .forEach((id, site) ->
+            sites.put(
+                id,
+                new Server(
+                    site.server(),
+                    site.server().getHost(),
+                    trusting(vertx, site.certificateAuthority()),
+                    SiteAddress.SETTING + " (chart value sites)")));
   }
 
   private static HttpClient trusting(Vertx vertx, String authority) {
@@ -198,14 +197,11 @@ final class UserClient {
             : "application/json";
     RequestOptions options = request(server, token, method, path).setTimeout(timeoutMs);
     return attempt(() -> server.client().request(options), type, body, MAX_ATTEMPTS)
-        .otherwise(
-            e ->
-                new Response(
-                    0,
-                    new JsonObject()
-                        .put(
-                            "message",
-                            CallFailures.describe(server.name(), e, server.caSetting()))));
+        .otherwise(e ->
+            new Response(
+                0,
+                new JsonObject()
+                    .put("message", CallFailures.describe(server.name(), e, server.caSetting()))));
   }
 
   /**
@@ -215,19 +211,17 @@ final class UserClient {
   private Future<Response> attempt(
       Supplier<Future<HttpClientRequest>> open, String type, @Nullable JsonObject body, int left) {
     return open.get()
-        .compose(
-            request ->
-                send(request, type, body)
-                    .compose(
-                        head -> {
-                          int status = head.statusCode();
-                          Duration pause = RetryAfter.of(status, head.getHeader("Retry-After"));
-                          return status == RetryAfter.TOO_MANY_REQUESTS && left > 1
-                              ? vertx
-                                  .timer(Math.max(1, pause.toMillis()))
-                                  .compose(_ -> attempt(open, type, body, left - 1))
-                              : head.body().map(text -> new Response(status, json(text)));
-                        }));
+        .compose(request ->
+            send(request, type, body)
+                .compose(head -> {
+                  int status = head.statusCode();
+                  Duration pause = RetryAfter.of(status, head.getHeader("Retry-After"));
+                  return status == RetryAfter.TOO_MANY_REQUESTS && left > 1
+                      ? vertx
+                          .timer(Math.max(1, pause.toMillis()))
+                          .compose(_ -> attempt(open, type, body, left - 1))
+                      : head.body().map(text -> new Response(status, json(text)));
+                }));
   }
 
   private static Future<HttpClientResponse> send(

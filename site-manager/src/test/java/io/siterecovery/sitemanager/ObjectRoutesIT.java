@@ -38,11 +38,13 @@ class ObjectRoutesIT {
   private static final String DEPLOYMENT =
       """
       {"clusters": {"primary": {"name": "east", "clusterId": "id-east"},
-                    "dr": {"name": "west", "clusterId": "id-west"}}}""";
+                    "dr": {"name": "west", "clusterId": "id-west"}}}\
+      """;
   private static final String STORED =
       """
       {"metadata": {"uid": "u", "generation": 2, "resourceVersion": "7",
-                    "labels": {"tier": "web"}}, "spec": {"priority": 3}}""";
+                    "labels": {"tier": "web"}}, "spec": {"priority": 3}}\
+      """;
 
   private record Call(String server, String method, String token, String body) {}
 
@@ -97,24 +99,22 @@ class ObjectRoutesIT {
     String token = String.valueOf(request.getHeader("Authorization")).replace("Bearer ", "");
     request
         .body()
-        .onSuccess(
-            body -> {
-              calls.add(
-                  new Call(
-                      path.split("/", -1)[1], request.method().name(), token, body.toString()));
-              if (token.equals("expired")) {
-                request.response().setStatusCode(401).end("{}");
-              } else if (path.endsWith("/protectiongroups") && throttled.getAndDecrement() > 0) {
-                request.response().setStatusCode(429).putHeader("Retry-After", "1").end();
-              } else if (bodies.containsKey(path)) {
-                String known = bodies.getOrDefault(path, "");
-                request.response().setStatusCode(known.isEmpty() ? 403 : 200).end(known);
-              } else if (path.endsWith("accessreviews")) {
-                request.response().end("{\"status\": {\"allowed\": true}}");
-              } else {
-                request.response().end(path.endsWith("/prod") ? DEPLOYMENT : STORED);
-              }
-            });
+        .onSuccess(body -> {
+          calls.add(
+              new Call(path.split("/", -1)[1], request.method().name(), token, body.toString()));
+          if (token.equals("expired")) {
+            request.response().setStatusCode(401).end("{}");
+          } else if (path.endsWith("/protectiongroups") && throttled.getAndDecrement() > 0) {
+            request.response().setStatusCode(429).putHeader("Retry-After", "1").end();
+          } else if (bodies.containsKey(path)) {
+            String known = bodies.getOrDefault(path, "");
+            request.response().setStatusCode(known.isEmpty() ? 403 : 200).end(known);
+          } else if (path.endsWith("accessreviews")) {
+            request.response().end("{\"status\": {\"allowed\": true}}");
+          } else {
+            request.response().end(path.endsWith("/prod") ? DEPLOYMENT : STORED);
+          }
+        });
   }
 
   @Test
@@ -128,10 +128,8 @@ class ObjectRoutesIT {
     assertThat(send("POST", atEast, "{}", logIn("bob-quorum")).statusCode()).isEqualTo(428);
 
     assertThat(calls)
-        .allSatisfy(
-            call ->
-                assertThat(call.server().equals("east"))
-                    .isEqualTo(call.token().equals("ada-east")));
+        .allSatisfy(call ->
+            assertThat(call.server().equals("east")).isEqualTo(call.token().equals("ada-east")));
   }
 
   @Test
@@ -198,8 +196,9 @@ class ObjectRoutesIT {
     bodies.put(
         groups,
         """
-    {"items": [{"metadata": {"namespace": "staging", "name": "db"}, "status": {"findings": [
-      {"reason": "HostLost", "about": {"name": "n1"}, "action": {"name": "east", "target": "west"}}]}}]}""");
+        {"items": [{"metadata": {"namespace": "staging", "name": "db"}, "status": {"findings": [
+          {"reason": "HostLost", "about": {"name": "n1"}, "action": {"name": "east", "target": "west"}}]}}]}\
+        """);
     assertThat(send("POST", taint, "{}", ada).body()).contains("staging/db cannot restart");
     String list =
         "{\"items\": [{\"metadata\": {\"namespace\": \"staging\", \"name\": \"%s\"}, %s}]}";

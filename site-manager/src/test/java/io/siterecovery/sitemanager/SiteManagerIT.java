@@ -248,11 +248,10 @@ class SiteManagerIT {
     String first = callers.getLast();
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              get("/api/session", session);
-              return !callers.getLast().equals(first);
-            });
+        .until(() -> {
+          get("/api/session", session);
+          return !callers.getLast().equals(first);
+        });
   }
 
   private HttpResponse<String> get(String path, String cookie) throws Exception {

@@ -97,12 +97,11 @@ public final class ClusterFacts {
     changes.add(new Change(WatchedKind.PERSISTENT_VOLUME, "", name, ours ? volume : null));
     Boolean before = volumes.put(name.intern(), ours);
     if (before == null || before != ours) {
-      attachments.forEach(
-          (attachmentName, attachment) -> {
-            if (attachment.volume().equals(name)) {
-              changes.add(attachment(attachmentName, attachment));
-            }
-          });
+      attachments.forEach((attachmentName, attachment) -> {
+        if (attachment.volume().equals(name)) {
+          changes.add(attachment(attachmentName, attachment));
+        }
+      });
     }
     return changes;
   }

@@ -66,12 +66,11 @@ public final class FrontendVolumes {
       concerned.add(now.claim());
     }
     Map<String, PersistentVolumeFact> changed = new HashMap<>();
-    volumes.forEach(
-        (volume, observed) -> {
-          if (concerned.contains(pvcOf(observed))) {
-            changed.put(volume, resolved(observed));
-          }
-        });
+    volumes.forEach((volume, observed) -> {
+      if (concerned.contains(pvcOf(observed))) {
+        changed.put(volume, resolved(observed));
+      }
+    });
     return changed;
   }
 

@@ -148,15 +148,13 @@ final class HostProjection {
   static @Nullable String cpuCapabilities(@Nullable Map<String, String> labels) {
     Set<String> names = new TreeSet<>();
     if (labels != null) {
-      labels.forEach(
-          (name, value) -> {
-            CAPABILITIES.forEach(
-                (prefix, known) -> {
-                  if (name.startsWith(prefix) && "true".equals(value)) {
-                    names.add(known + name.substring(prefix.length()));
-                  }
-                });
-          });
+      labels.forEach((name, value) -> {
+        CAPABILITIES.forEach((prefix, known) -> {
+          if (name.startsWith(prefix) && "true".equals(value)) {
+            names.add(known + name.substring(prefix.length()));
+          }
+        });
+      });
     }
     return names.isEmpty() ? null : String.join(",", names);
   }

@@ -53,24 +53,22 @@ public final class ListingProgress {
   /** Whether every kind that the safety checks depend on has been listed. */
   public boolean isComplete() {
     return states.entrySet().stream()
-        .allMatch(
-            e ->
-                e.getValue() == State.LISTED
-                    || e.getValue() == State.NOT_INSTALLED
-                    || !e.getKey().isNeeded());
+        .allMatch(e ->
+            e.getValue() == State.LISTED
+                || e.getValue() == State.NOT_INSTALLED
+                || !e.getKey().isNeeded());
   }
 
   /** The kinds that cannot be listed, and why; empty if there are none. */
   public String missing() {
     Set<String> lines = new TreeSet<>();
-    states.forEach(
-        (kind, state) -> {
-          if (state == State.NOT_INSTALLED || state == State.NOT_SERVED) {
-            lines.add("not installed: " + kind.resource().qualified());
-          } else if (state == State.LOST) {
-            lines.add("watch interrupted: " + kind.resource().qualified());
-          }
-        });
+    states.forEach((kind, state) -> {
+      if (state == State.NOT_INSTALLED || state == State.NOT_SERVED) {
+        lines.add("not installed: " + kind.resource().qualified());
+      } else if (state == State.LOST) {
+        lines.add("watch interrupted: " + kind.resource().qualified());
+      }
+    });
     return String.join(", ", lines);
   }
 }

@@ -433,22 +433,21 @@ public final class Projections {
     io.fabric8.kubernetes.api.model.ObjectMeta meta = object.getMetadata();
     Map<String, String> kept = new LinkedHashMap<>();
     orEmpty(meta.getAnnotations())
-        .forEach(
-            (name, value) -> {
-              boolean needed =
-                  name.equals(ConfigurationFact.NETWORK_DEVICE)
-                      || (kind == WatchedKind.PERSISTENT_VOLUME_CLAIM
-                          && CdiAnnotations.OBSERVED.contains(name))
-                      || (kind == WatchedKind.LAUNCHER_POD
-                          && name.equals(HaController.IGNORE_FAIL_OVER));
-              // A Node's annotations list the disks of all deployments.
-              boolean ours = kind != WatchedKind.NODE && name.startsWith(ApiGroups.PREFIX);
-              // The digest of a Secret would let readers of the topic guess its data.
-              boolean confidential = name.equals(ApiGroups.LAST_SYNC);
-              if (value != null && !confidential && (needed || ours)) {
-                kept.put(name, value);
-              }
-            });
+        .forEach((name, value) -> {
+          boolean needed =
+              name.equals(ConfigurationFact.NETWORK_DEVICE)
+                  || (kind == WatchedKind.PERSISTENT_VOLUME_CLAIM
+                      && CdiAnnotations.OBSERVED.contains(name))
+                  || (kind == WatchedKind.LAUNCHER_POD
+                      && name.equals(HaController.IGNORE_FAIL_OVER));
+          // A Node's annotations list the disks of all deployments.
+          boolean ours = kind != WatchedKind.NODE && name.startsWith(ApiGroups.PREFIX);
+          // The digest of a Secret would let readers of the topic guess its data.
+          boolean confidential = name.equals(ApiGroups.LAST_SYNC);
+          if (value != null && !confidential && (needed || ours)) {
+            kept.put(name, value);
+          }
+        });
     return new ObjectMeta(
         textOr(meta.getUid()),
         kind.versioned() ? textOr(meta.getResourceVersion()) : "",
@@ -460,10 +459,9 @@ public final class Projections {
 
   private static @Nullable String paused(Tree vmi) {
     return vmi.at("status", "conditions").items().stream()
-        .filter(
-            condition ->
-                "Paused".equals(condition.at("type").text())
-                    && "True".equals(condition.at("status").text()))
+        .filter(condition ->
+            "Paused".equals(condition.at("type").text())
+                && "True".equals(condition.at("status").text()))
         .map(condition -> condition.at("reason").textOr("Paused"))
         .findFirst()
         .orElse(
@@ -474,10 +472,9 @@ public final class Projections {
 
   private static boolean hasCondition(Tree object, String type) {
     return object.at("status", "conditions").items().stream()
-        .anyMatch(
-            condition ->
-                type.equals(condition.at("type").text())
-                    && "True".equals(condition.at("status").text()));
+        .anyMatch(condition ->
+            type.equals(condition.at("type").text())
+                && "True".equals(condition.at("status").text()));
   }
 
   private static String taint(Tree taint) {

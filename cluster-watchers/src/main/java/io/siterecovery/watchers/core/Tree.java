@@ -61,12 +61,11 @@ record Tree(@Nullable Object value) {
   Map<String, String> texts() {
     Map<String, String> texts = new LinkedHashMap<>();
     if (value instanceof Map<?, ?> map) {
-      map.forEach(
-          (key, text) -> {
-            if (key instanceof String name && text instanceof String string) {
-              texts.put(name, string);
-            }
-          });
+      map.forEach((key, text) -> {
+        if (key instanceof String name && text instanceof String string) {
+          texts.put(name, string);
+        }
+      });
     }
     return texts;
   }

@@ -62,9 +62,8 @@ public final class WatchedKind {
               ResourceKind.CONFIGURATION.stream()
                   .map(kind -> new WatchedKind(kind, Shape.CONFIGURATION)),
               CustomKind.ALL.stream()
-                  .map(
-                      kind ->
-                          new WatchedKind(kind.resource(), Shape.CUSTOM_RESOURCE, kind.traits())))
+                  .map(kind ->
+                      new WatchedKind(kind.resource(), Shape.CUSTOM_RESOURCE, kind.traits())))
           .flatMap(kinds -> kinds)
           .toList();
 

@@ -208,15 +208,14 @@ class ProjectionsTest {
             project(WatchedKind.VIRTUAL_MACHINE, vm.replace("true, temp", "false, temp"));
     assertThat(on.definition()).isEqualTo(off.definition());
     assertThat(on.definition())
-        .satisfies(
-            d -> {
-              assertThat(d.keepsState()).isTrue();
-              assertThat(d.openInterfaces()).containsExactly("a");
-              assertThat(d.needs())
-                  .extracting(n -> n.kind() + " " + n.name())
-                  .containsExactly("Secret s");
-              assertThat(d.openFirmware()).isTrue();
-            });
+        .satisfies(d -> {
+          assertThat(d.keepsState()).isTrue();
+          assertThat(d.openInterfaces()).containsExactly("a");
+          assertThat(d.needs())
+              .extracting(n -> n.kind() + " " + n.name())
+              .containsExactly("Secret s");
+          assertThat(d.openFirmware()).isTrue();
+        });
     String sized = "spec: {instancetype: {name: small}}\n";
     VirtualMachineDefinition given =
         definition(sized + "status: {instancetypeRef: {controllerRevisionRef: {name: r-1}}}");

@@ -100,12 +100,8 @@ public final class ActionGuard {
     guard.checkRequest(local);
     local
         .state()
-        .ifPresent(
-            state ->
-                request
-                    .action()
-                    .known()
-                    .ifPresent(action -> guard.checkState(action, state, local)));
+        .ifPresent(state ->
+            request.action().known().ifPresent(action -> guard.checkState(action, state, local)));
     return List.copyOf(guard.refusals);
   }
 

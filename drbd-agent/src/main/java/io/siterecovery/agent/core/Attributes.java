@@ -55,12 +55,11 @@ public final class Attributes {
   }
 
   void mergeStatistics(Attributes other) {
-    other.values.forEach(
-        (key, value) -> {
-          if (key.isStatistic()) {
-            values.put(key, value);
-          }
-        });
+    other.values.forEach((key, value) -> {
+      if (key.isStatistic()) {
+        values.put(key, value);
+      }
+    });
   }
 
   void remove(Key key) {

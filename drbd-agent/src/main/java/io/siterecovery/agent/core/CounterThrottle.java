@@ -52,30 +52,28 @@ public final class CounterThrottle {
   public Map<String, Optional<DrbdResourceState>> due(
       Map<String, Optional<DrbdResourceState>> changes, Instant now) {
     Map<String, Optional<DrbdResourceState>> due = new LinkedHashMap<>();
-    changes.forEach(
-        (resource, state) -> {
-          Published last = published.get(resource);
-          if (last != null
-              && state.isPresent()
-              && WriteCounters.areAllThatChanged(last.state(), state.get())) {
-            deferred.put(resource, state);
-            return;
-          }
-          deferred.remove(resource);
-          published.remove(resource);
-          state
-              .filter(CounterThrottle::hasPeerBehind)
-              .ifPresent(behind -> published.put(resource, new Published(behind, now, now)));
-          due.put(resource, state);
-        });
-    deferred.forEach(
-        (resource, state) -> {
-          Published last = Objects.requireNonNull(published.get(resource));
-          if (!last.isRecent(now)) {
-            published.put(resource, new Published(last.state(), now, last.changedAt()));
-            due.put(resource, state);
-          }
-        });
+    changes.forEach((resource, state) -> {
+      Published last = published.get(resource);
+      if (last != null
+          && state.isPresent()
+          && WriteCounters.areAllThatChanged(last.state(), state.get())) {
+        deferred.put(resource, state);
+        return;
+      }
+      deferred.remove(resource);
+      published.remove(resource);
+      state
+          .filter(CounterThrottle::hasPeerBehind)
+          .ifPresent(behind -> published.put(resource, new Published(behind, now, now)));
+      due.put(resource, state);
+    });
+    deferred.forEach((resource, state) -> {
+      Published last = Objects.requireNonNull(published.get(resource));
+      if (!last.isRecent(now)) {
+        published.put(resource, new Published(last.state(), now, last.changedAt()));
+        due.put(resource, state);
+      }
+    });
     due.keySet().forEach(deferred::remove);
     return due;
   }

@@ -66,10 +66,9 @@ final class FormerPrimaries {
   /** The resources that keep the node tainted. A peer of an unknown site may be local. */
   Set<String> held() {
     Set<String> held = uncleared();
-    held.removeIf(
-        name ->
-            replicas.getOrDefault(name, Set.of()).stream()
-                .allMatch(peer -> Optional.of(false).equals(isLocal.get(peer))));
+    held.removeIf(name ->
+        replicas.getOrDefault(name, Set.of()).stream()
+            .allMatch(peer -> Optional.of(false).equals(isLocal.get(peer))));
     return held;
   }
 

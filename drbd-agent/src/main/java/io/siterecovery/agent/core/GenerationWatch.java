@@ -57,41 +57,38 @@ public final class GenerationWatch {
   /** Must be called after each complete kernel event, and after new statistics. */
   void observe(ResourceTable.Resource resource) {
     List<Integer> connected = new ArrayList<>();
-    resource.peers.forEach(
-        (id, peer) -> {
-          if (peer.attributes.is(Key.CONNECTION, ConnectionState.CONNECTED)) {
-            connected.add(id);
-          }
-        });
+    resource.peers.forEach((id, peer) -> {
+      if (peer.attributes.is(Key.CONNECTION, ConnectionState.CONNECTED)) {
+        connected.add(id);
+      }
+    });
     if (connected.size() == resource.peers.size()) {
       links = Map.of();
       return;
     }
     Map<Link, Tracked> present = new HashMap<>();
-    resource.peers.forEach(
-        (id, peer) ->
-            peer.volumes.forEach(
-                (number, remote) -> {
-                  Attributes local = resource.volumes.get(number);
-                  Long written = local == null ? null : local.amount(Key.WRITTEN);
-                  if (local == null
-                      || written == null
-                      || connected.contains(id)
-                      || local.is(Key.DISK, DiskState.DISKLESS)
-                      || remote.is(Key.PEER_CLIENT, true)) {
-                    return;
-                  }
-                  Link link = new Link(id, number);
-                  Tracked tracked = links.getOrDefault(link, new Tracked());
-                  present.put(link, tracked);
-                  Basis basis =
-                      new Basis(
-                          resource.attributes.word(Role.class, Key.ROLE),
-                          local.word(DiskState.class, Key.DISK),
-                          connected,
-                          peer.attributes.is(Key.CONNECTION, ConnectionState.STAND_ALONE));
-                  update(tracked, basis, written / 1024);
-                }));
+    resource.peers.forEach((id, peer) ->
+        peer.volumes.forEach((number, remote) -> {
+          Attributes local = resource.volumes.get(number);
+          Long written = local == null ? null : local.amount(Key.WRITTEN);
+          if (local == null
+              || written == null
+              || connected.contains(id)
+              || local.is(Key.DISK, DiskState.DISKLESS)
+              || remote.is(Key.PEER_CLIENT, true)) {
+            return;
+          }
+          Link link = new Link(id, number);
+          Tracked tracked = links.getOrDefault(link, new Tracked());
+          present.put(link, tracked);
+          Basis basis =
+              new Basis(
+                  resource.attributes.word(Role.class, Key.ROLE),
+                  local.word(DiskState.class, Key.DISK),
+                  connected,
+                  peer.attributes.is(Key.CONNECTION, ConnectionState.STAND_ALONE));
+          update(tracked, basis, written / 1024);
+        }));
     links = present;
   }
 
@@ -115,13 +112,9 @@ public final class GenerationWatch {
   Optional<Query> due(String resource) {
     return links.entrySet().stream()
         .filter(entry -> entry.getValue().attemptsLeft > 0)
-        .map(
-            entry ->
-                new Query(
-                    resource,
-                    entry.getKey().peer(),
-                    entry.getKey().volume(),
-                    entry.getValue().round))
+        .map(entry ->
+            new Query(
+                resource, entry.getKey().peer(), entry.getKey().volume(), entry.getValue().round))
         .findFirst();
   }
 

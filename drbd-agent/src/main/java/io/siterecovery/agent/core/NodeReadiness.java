@@ -170,10 +170,9 @@ public final class NodeReadiness {
       }
       for (Peer peer : state.peers()) {
         obstacle(peer)
-            .ifPresent(
-                why ->
-                    missing.merge(
-                        name, peer.name() + " is " + why, (one, other) -> one + ", " + other));
+            .ifPresent(why ->
+                missing.merge(
+                    name, peer.name() + " is " + why, (one, other) -> one + ", " + other));
       }
     }
     if (!present.containsAll(names)) {

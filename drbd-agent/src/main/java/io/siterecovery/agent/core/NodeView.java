@@ -178,11 +178,10 @@ public final class NodeView {
         .map(EventLineParser::parse)
         .filter(ObjectLine.class::isInstance)
         .map(ObjectLine.class::cast)
-        .forEach(
-            line -> {
-              table.applyStatistics(line);
-              touched.add(line.id().resource());
-            });
+        .forEach(line -> {
+          table.applyStatistics(line);
+          touched.add(line.id().resource());
+        });
     touched.forEach(name -> observe(name, at));
   }
 
@@ -250,10 +249,9 @@ public final class NodeView {
     for (String name : table.names()) {
       Objects.requireNonNull(table.resource(name))
           .peers
-          .forEach(
-              (id, peer) ->
-                  peer.localAddresses()
-                      .forEach(address -> links.putIfAbsent(address, new Link(name, id))));
+          .forEach((id, peer) ->
+              peer.localAddresses()
+                  .forEach(address -> links.putIfAbsent(address, new Link(name, id))));
     }
     return links;
   }

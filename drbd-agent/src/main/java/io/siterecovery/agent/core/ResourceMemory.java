@@ -17,11 +17,9 @@ final class ResourceMemory {
     quorum.observe(resource);
     generations.observe(resource);
     peers.keySet().retainAll(resource.peers.keySet());
-    resource.peers.forEach(
-        (nodeId, peer) ->
-            sync(nodeId)
-                .observe(
-                    resource, peer, options == null ? null : options.peer(nodeId).protocol(), at));
+    resource.peers.forEach((nodeId, peer) ->
+        sync(nodeId)
+            .observe(resource, peer, options == null ? null : options.peer(nodeId).protocol(), at));
   }
 
   void sampled(Instant at) {

@@ -55,69 +55,66 @@ public final class StateProjection {
 
   private static List<Volume> volumes(Map<Integer, Attributes> volumes) {
     List<Volume> all = new ArrayList<>(volumes.size());
-    volumes.forEach(
-        (number, attributes) ->
-            all.add(
-                new Volume(
-                    number,
-                    attributes.word(DiskState.class, Key.DISK),
-                    attributes.truth(Key.QUORUM),
-                    attributes.truth(Key.OPEN),
-                    attributes.amount(Key.SIZE),
-                    attributes.amount(Key.UPPER_PENDING),
-                    attributes.truth(Key.CLIENT))));
+    volumes.forEach((number, attributes) ->
+        all.add(
+            new Volume(
+                number,
+                attributes.word(DiskState.class, Key.DISK),
+                attributes.truth(Key.QUORUM),
+                attributes.truth(Key.OPEN),
+                attributes.amount(Key.SIZE),
+                attributes.amount(Key.UPPER_PENDING),
+                attributes.truth(Key.CLIENT))));
     return all;
   }
 
   private static List<Peer> peers(
       ResourceTable.Resource resource, @Nullable ResourceOptions options, ResourceMemory memory) {
     List<Peer> all = new ArrayList<>(resource.peers.size());
-    resource.peers.forEach(
-        (nodeId, peer) -> {
-          ResourceOptions.Peer configured = options == null ? null : options.peer(nodeId);
-          SyncWatch sync = memory.sync(nodeId);
-          all.add(
-              new Peer(
-                  peer.name,
-                  nodeId,
-                  peer.attributes.word(ConnectionState.class, Key.CONNECTION),
-                  peer.attributes.word(Role.class, Key.ROLE),
-                  peer.attributes.amount(Key.AP_IN_FLIGHT),
-                  peerVolumes(nodeId, peer.volumes, memory),
-                  configured == null ? null : configured.protocol(),
-                  configured == null ? null : configured.allowTwoPrimaries(),
-                  sync.inSync(),
-                  sync.lastInSync(),
-                  configured == null ? null : configured.tiebreaker()));
-        });
+    resource.peers.forEach((nodeId, peer) -> {
+      ResourceOptions.Peer configured = options == null ? null : options.peer(nodeId);
+      SyncWatch sync = memory.sync(nodeId);
+      all.add(
+          new Peer(
+              peer.name,
+              nodeId,
+              peer.attributes.word(ConnectionState.class, Key.CONNECTION),
+              peer.attributes.word(Role.class, Key.ROLE),
+              peer.attributes.amount(Key.AP_IN_FLIGHT),
+              peerVolumes(nodeId, peer.volumes, memory),
+              configured == null ? null : configured.protocol(),
+              configured == null ? null : configured.allowTwoPrimaries(),
+              sync.inSync(),
+              sync.lastInSync(),
+              configured == null ? null : configured.tiebreaker()));
+    });
     return all;
   }
 
   private static List<PeerVolume> peerVolumes(
       int peer, Map<Integer, Attributes> volumes, ResourceMemory memory) {
     List<PeerVolume> all = new ArrayList<>(volumes.size());
-    volumes.forEach(
-        (number, attributes) -> {
-          BitmapWatch bitmap = memory.sync(peer).bitmap(number);
-          Long marked = attributes.amount(Key.OUT_OF_SYNC);
-          all.add(
-              new PeerVolume(
-                  number,
-                  attributes.word(ReplicationState.class, Key.REPLICATION),
-                  attributes.word(DiskState.class, Key.PEER_DISK),
-                  attributes.reasons(Key.RESYNC_SUSPENDED),
-                  attributes.percent(Key.DONE),
-                  marked == null ? null : marked + bitmap.forgottenBytes(),
-                  attributes.amount(Key.PENDING),
-                  attributes.amount(Key.UNACKED),
-                  attributes.truth(Key.PEER_CLIENT),
-                  attributes.mebibytes(Key.DBDT1),
-                  memory.generations().of(peer, number),
-                  bitmap.isVerifyNeeded() ? true : null,
-                  bitmap.isNewer() ? true : null,
-                  bitmap.isUnexplained() ? true : null,
-                  bitmap.verifiedBytes() > 0 ? bitmap.verifiedBytes() : null));
-        });
+    volumes.forEach((number, attributes) -> {
+      BitmapWatch bitmap = memory.sync(peer).bitmap(number);
+      Long marked = attributes.amount(Key.OUT_OF_SYNC);
+      all.add(
+          new PeerVolume(
+              number,
+              attributes.word(ReplicationState.class, Key.REPLICATION),
+              attributes.word(DiskState.class, Key.PEER_DISK),
+              attributes.reasons(Key.RESYNC_SUSPENDED),
+              attributes.percent(Key.DONE),
+              marked == null ? null : marked + bitmap.forgottenBytes(),
+              attributes.amount(Key.PENDING),
+              attributes.amount(Key.UNACKED),
+              attributes.truth(Key.PEER_CLIENT),
+              attributes.mebibytes(Key.DBDT1),
+              memory.generations().of(peer, number),
+              bitmap.isVerifyNeeded() ? true : null,
+              bitmap.isNewer() ? true : null,
+              bitmap.isUnexplained() ? true : null,
+              bitmap.verifiedBytes() > 0 ? bitmap.verifiedBytes() : null));
+    });
     return all;
   }
 

@@ -17,11 +17,10 @@ final class Transitions {
   static boolean demoted(DrbdResourceState before, DrbdResourceState now) {
     return becameSecondary(before.role(), now.role())
         || now.peers().stream()
-            .anyMatch(
-                peer -> {
-                  Peer old = peer(before, peer.nodeId());
-                  return old != null && becameSecondary(old.role(), peer.role());
-                });
+            .anyMatch(peer -> {
+              Peer old = peer(before, peer.nodeId());
+              return old != null && becameSecondary(old.role(), peer.role());
+            });
   }
 
   /**
@@ -31,13 +30,12 @@ final class Transitions {
   static boolean mayBeReconfigured(@Nullable DrbdResourceState before, DrbdResourceState now) {
     return before == null
         || now.peers().stream()
-            .anyMatch(
-                peer -> {
-                  Peer old = peer(before, peer.nodeId());
-                  return old == null
-                      || (peer.connection().is(ConnectionState.CONNECTED)
-                          && !old.connection().is(ConnectionState.CONNECTED));
-                });
+            .anyMatch(peer -> {
+              Peer old = peer(before, peer.nodeId());
+              return old == null
+                  || (peer.connection().is(ConnectionState.CONNECTED)
+                      && !old.connection().is(ConnectionState.CONNECTED));
+            });
   }
 
   private static boolean becameSecondary(Word<Role> before, Word<Role> now) {

@@ -25,12 +25,11 @@ public final class UnknownTokens {
     line.attributes().unknown().keySet().forEach(key -> addBounded(keys, object + key));
     line.attributes()
         .values()
-        .forEach(
-            (key, value) -> {
-              if (value instanceof Unknown(String raw)) {
-                addBounded(words, object + key.word() + ":" + raw);
-              }
-            });
+        .forEach((key, value) -> {
+          if (value instanceof Unknown(String raw)) {
+            addBounded(words, object + key.word() + ":" + raw);
+          }
+        });
   }
 
   void track(Helper line) {

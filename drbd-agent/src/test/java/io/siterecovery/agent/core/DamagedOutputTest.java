@@ -52,22 +52,21 @@ class DamagedOutputTest {
 
   @Test
   void lines_of_two_events_mixed() throws IOException {
-    forEachTranscript(
-        lines -> {
-          List<String> mixed = new ArrayList<>();
-          for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i);
-            if (i + 1 < lines.size() && random.nextInt(5) == 0) {
-              int at = random.nextInt(line.length());
-              String next = lines.get(++i);
-              mixed.add(line.substring(0, at) + next);
-              mixed.add(line.substring(at));
-            } else {
-              mixed.add(line);
-            }
-          }
-          return mixed;
-        });
+    forEachTranscript(lines -> {
+      List<String> mixed = new ArrayList<>();
+      for (int i = 0; i < lines.size(); i++) {
+        String line = lines.get(i);
+        if (i + 1 < lines.size() && random.nextInt(5) == 0) {
+          int at = random.nextInt(line.length());
+          String next = lines.get(++i);
+          mixed.add(line.substring(0, at) + next);
+          mixed.add(line.substring(at));
+        } else {
+          mixed.add(line);
+        }
+      }
+      return mixed;
+    });
   }
 
   @Test
@@ -197,14 +196,13 @@ class DamagedOutputTest {
   private static void assertStated(Replay replay, Set<String> stated, Path transcript) {
     replay
         .states()
-        .forEach(
-            (name, state) -> {
-              // A renamed resource is stated under its new name as new_name.
-              Set<String> needed = new HashSet<>(RequiredWords.by(state));
-              needed.removeIf(pair -> pair.startsWith("name:") && stated.contains("new_" + pair));
-              needed.removeAll(stated);
-              assertThat(needed).as("%s of %s", name, transcript).isEmpty();
-            });
+        .forEach((name, state) -> {
+          // A renamed resource is stated under its new name as new_name.
+          Set<String> needed = new HashSet<>(RequiredWords.by(state));
+          needed.removeIf(pair -> pair.startsWith("name:") && stated.contains("new_" + pair));
+          needed.removeAll(stated);
+          assertThat(needed).as("%s of %s", name, transcript).isEmpty();
+        });
   }
 
   private List<String> some(List<String> lines, UnaryOperator<String> damage) {

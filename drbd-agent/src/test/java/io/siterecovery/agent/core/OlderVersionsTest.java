@@ -36,11 +36,10 @@ class OlderVersionsTest {
         then.view().settle();
         now.view().settle();
         now.states()
-            .forEach(
-                (name, state) ->
-                    assertThat(without(missing, state))
-                        .as("utils %s: %s", utils, line)
-                        .isEqualTo(then.states().get(name)));
+            .forEach((name, state) ->
+                assertThat(without(missing, state))
+                    .as("utils %s: %s", utils, line)
+                    .isEqualTo(then.states().get(name)));
       }
       assertThat(then.unparsed().total()).isZero();
     }

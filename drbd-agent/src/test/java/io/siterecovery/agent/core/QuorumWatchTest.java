@@ -25,11 +25,10 @@ class QuorumWatchTest {
       for (String node : new String[] {"alpha", "alpha.boot2", "bravo", "charlie"}) {
         Map<String, Boolean> steps =
             flagAtTheEndOfEachStep(Transcripts.of(kernel, node + ".events2-plain.txt"));
-        steps.forEach(
-            (step, flag) ->
-                assertThat(flag)
-                    .as("%s %s %s", kernel, node, step)
-                    .isEqualTo(node.equals("alpha.boot2") && step.equals("18")));
+        steps.forEach((step, flag) ->
+            assertThat(flag)
+                .as("%s %s %s", kernel, node, step)
+                .isEqualTo(node.equals("alpha.boot2") && step.equals("18")));
         assertThat(steps).isNotEmpty();
       }
     }

@@ -25,9 +25,8 @@ class StreamEndTest {
   void a_module_out_of_reach_is_not_a_missing_one() {
     assertThat(end(20, "Could not connect to 'drbd' generic netlink family"))
         .isInstanceOf(StreamEnd.NoAccess.class)
-        .satisfies(
-            end ->
-                assertThat(end.text()).contains("seLinuxType=spc_t").contains("hostNetwork=true"));
+        .satisfies(end ->
+            assertThat(end.text()).contains("seLinuxType=spc_t").contains("hostNetwork=true"));
   }
 
   @Test

@@ -31,15 +31,13 @@ class TranscriptTest {
     for (Path transcript : Transcripts.all()) {
       Map<String, List<Map<String, List<String>>>> steps = replay(transcript);
       lastStatusOfEachStep(transcript)
-          .forEach(
-              (step, status) -> {
-                if (steps.containsKey(step)) {
-                  tests.add(
-                      DynamicTest.dynamicTest(
-                          transcript + " step " + step,
-                          () -> compare(step, steps.get(step), status)));
-                }
-              });
+          .forEach((step, status) -> {
+            if (steps.containsKey(step)) {
+              tests.add(
+                  DynamicTest.dynamicTest(
+                      transcript + " step " + step, () -> compare(step, steps.get(step), status)));
+            }
+          });
     }
     assertThat(tests).hasSizeGreaterThan(250);
     return tests.stream();

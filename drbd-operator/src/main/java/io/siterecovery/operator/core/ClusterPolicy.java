@@ -68,10 +68,9 @@ public record ClusterPolicy(
                 placement
                     .map(Placement::backingClaim)
                     .orElseGet(() -> Provisioning.backingClaim(volume, cluster)))
-            .filter(
-                claim ->
-                    BackingOwners.isKept(claim)
-                        || labels.stream().anyMatch(claim.getMetadata().getLabels()::containsKey));
+            .filter(claim ->
+                BackingOwners.isKept(claim)
+                    || labels.stream().anyMatch(claim.getMetadata().getLabels()::containsKey));
     if (labeled.isPresent()) {
       var claim = BackingOwners.released(labeled.get()).edit().editMetadata();
       labels.forEach(claim::removeFromLabels);

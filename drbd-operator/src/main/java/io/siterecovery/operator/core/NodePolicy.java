@@ -79,11 +79,8 @@ public final class NodePolicy {
     if (volume.isDeleting() || !isHeld) {
       return release(placement.backingVolume())
           .or(() -> release(placement.metadataVolume()))
-          .orElseGet(
-              () ->
-                  volume.isDeleting()
-                      ? new Report(status.removed())
-                      : waiting(placement.obstacle()));
+          .orElseGet(() ->
+              volume.isDeleting() ? new Report(status.removed()) : waiting(placement.obstacle()));
     }
     return release(placement.backingVolume())
         .or(this::prepare)
@@ -194,11 +191,10 @@ public final class NodePolicy {
       return commands.newDevice();
     }
     return configurePeer(replica.get())
-        .orElseGet(
-            () ->
-                commands.attach(
-                    device(placement.backingVolume()).orElseThrow(),
-                    device(placement.metadataVolume()).orElseThrow()));
+        .orElseGet(() ->
+            commands.attach(
+                device(placement.backingVolume()).orElseThrow(),
+                device(placement.metadataVolume()).orElseThrow()));
   }
 
   private NodeStep keepUp(Replica up) {

@@ -92,17 +92,16 @@ record Provisioning(ClusterPolicy policy, Volume volume, ClusterObjects cluster)
   static String backingClaim(Volume volume, ClusterObjects cluster) {
     return volume
         .givenBackingClaim()
-        .orElseGet(
-            () -> {
-              boolean taken =
-                  cluster
-                      .claim(volume.newBackingClaim())
-                      .filter(claim -> !isOf(volume, claim))
-                      .isPresent();
-              return taken || cluster.claim(volume.spareBackingClaim()).isPresent()
-                  ? volume.spareBackingClaim()
-                  : volume.newBackingClaim();
-            });
+        .orElseGet(() -> {
+          boolean taken =
+              cluster
+                  .claim(volume.newBackingClaim())
+                  .filter(claim -> !isOf(volume, claim))
+                  .isPresent();
+          return taken || cluster.claim(volume.spareBackingClaim()).isPresent()
+              ? volume.spareBackingClaim()
+              : volume.newBackingClaim();
+        });
   }
 
   private boolean isHostPath(PersistentVolumeClaim claim) {
@@ -120,9 +119,8 @@ record Provisioning(ClusterPolicy policy, Volume volume, ClusterObjects cluster)
     Optional<String> node =
         backing
             .flatMap(this::fixedNode)
-            .or(
-                () ->
-                    NodeCandidates.of(volume, backing.orElse(claim), cluster).stream().findFirst());
+            .or(() ->
+                NodeCandidates.of(volume, backing.orElse(claim), cluster).stream().findFirst());
     if (node.isEmpty()) {
       return noNode(backing.orElse(claim));
     }

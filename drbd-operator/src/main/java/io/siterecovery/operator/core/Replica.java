@@ -33,23 +33,21 @@ public record Replica(DrbdResourceState state, List<ObjectId.Path> paths) {
     List<ObjectId.Path> paths =
         dump.lines()
             .map(EventLineParser::parse)
-            .<ObjectId.Path>mapMulti(
-                (line, next) -> {
-                  if (line instanceof EventLine.ObjectLine object
-                      && object.id() instanceof ObjectId.Path path) {
-                    next.accept(path);
-                  }
-                })
+            .<ObjectId.Path>mapMulti((line, next) -> {
+              if (line instanceof EventLine.ObjectLine object
+                  && object.id() instanceof ObjectId.Path path) {
+                next.accept(path);
+              }
+            })
             .toList();
     Map<String, Replica> all = new TreeMap<>();
     replay
         .states()
-        .forEach(
-            (name, state) ->
-                all.put(
-                    name,
-                    new Replica(
-                        state, paths.stream().filter(p -> p.resource().equals(name)).toList())));
+        .forEach((name, state) ->
+            all.put(
+                name,
+                new Replica(
+                    state, paths.stream().filter(p -> p.resource().equals(name)).toList())));
     return Optional.of(all);
   }
 

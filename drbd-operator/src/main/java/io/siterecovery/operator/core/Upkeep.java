@@ -69,11 +69,10 @@ record Upkeep(HolderSettings settings, Volume volume, PersistentVolume pv, Clust
         .<ClusterStep>map(Delete::new)
         .or(this::keepFrontend)
         .or(() -> keepBudget(mayDrain))
-        .or(
-            () ->
-                cluster
-                    .claim(placement.backingClaim())
-                    .flatMap(pvc -> BackingOwners.keep(pvc, cluster)))
+        .or(() ->
+            cluster
+                .claim(placement.backingClaim())
+                .flatMap(pvc -> BackingOwners.keep(pvc, cluster)))
         .orElse(idle);
   }
 

@@ -229,13 +229,8 @@ class ClusterPolicyTest {
                 .getNodeAffinity()
                 .getPreferredDuringSchedulingIgnoredDuringExecution())
         .singleElement()
-        .matches(
-            term ->
-                term.getPreference()
-                    .getMatchFields()
-                    .getFirst()
-                    .getValues()
-                    .equals(List.of("node-7")));
+        .matches(term ->
+            term.getPreference().getMatchFields().getFirst().getValues().equals(List.of("node-7")));
     assertThat(spec.getTolerations())
         .as("the VM tolerates the taints of these nodes")
         .containsExactly(new TolerationBuilder().withOperator("Exists").build());

@@ -91,11 +91,9 @@ final class EventSummary {
         .forEach(volume -> fields.add(of(volume, "volume") + ":" + of(volume, "disk")));
     state
         .path("peers")
-        .forEach(
-            peer ->
-                fields.add(
-                    "%s %s %s"
-                        .formatted(of(peer, "name"), of(peer, "connection"), of(peer, "role"))));
+        .forEach(peer ->
+            fields.add(
+                "%s %s %s".formatted(of(peer, "name"), of(peer, "connection"), of(peer, "role"))));
     return String.join(", ", fields);
   }
 

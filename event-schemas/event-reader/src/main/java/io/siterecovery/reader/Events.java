@@ -138,11 +138,10 @@ public final class Events implements Callable<Integer> {
   static CommandLine commandLine(Events events) {
     return new CommandLine(events)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setExecutionExceptionHandler(
-            (failure, command, parsed) -> {
-              command.getErr().println("bin/events: " + events.reason(failure));
-              return FAILED;
-            });
+        .setExecutionExceptionHandler((failure, command, parsed) -> {
+          command.getErr().println("bin/events: " + events.reason(failure));
+          return FAILED;
+        });
   }
 
   /** Stops reading after the current line. */

@@ -25,7 +25,8 @@ class WriteCountersTest {
                     generation: {currentUuid: AA, bitmapUuid: BB, writtenKib: 4}}]},
         {name: n3, nodeId: 2, connection: Connected, role: Secondary, apInFlightBytes: 512,
          volumes: [{volume: 0, replication: Established, peerDisk: UpToDate, resyncSuspended: [],
-                    outOfSyncBytes: 16, pending: 3, unacked: 5}]}]}""";
+                    outOfSyncBytes: 16, pending: 3, unacked: 5}]}]}\
+      """;
 
   @ParameterizedTest
   @CsvSource({

@@ -31,12 +31,9 @@ public final class Deletions {
       DeletionReason reason) {
     return cluster
         .delete(kind, namespace, name, uid)
-        .onSuccess(
-            _ ->
-                report(
-                    cluster,
-                    new KubernetesEvents.InvolvedObject(kind, namespace, name, uid),
-                    reason));
+        .onSuccess(_ ->
+            report(
+                cluster, new KubernetesEvents.InvolvedObject(kind, namespace, name, uid), reason));
   }
 
   /** Deletes an object only if it still has the version that was observed. */

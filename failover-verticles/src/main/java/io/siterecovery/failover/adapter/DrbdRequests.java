@@ -95,9 +95,8 @@ public final class DrbdRequests {
     collectResults(observed);
     Map<Target, Attempt> ofGroup =
         attempts.computeIfAbsent(observed.group(), _ -> new LinkedHashMap<>());
-    first.forEach(
-        (target, command) ->
-            ofGroup.put(target, attempt(ofGroup.get(target), command, origin, observed)));
+    first.forEach((target, command) ->
+        ofGroup.put(target, attempt(ofGroup.get(target), command, origin, observed)));
   }
 
   /** Whether {@link #collectResults} may have work for the group. */
@@ -120,11 +119,10 @@ public final class DrbdRequests {
       if (attempt != null && attempt.endedAt == null) {
         result(attempt, replica)
             .filter(result -> !result.outcome().is(ActionOutcome.RUNNING))
-            .ifPresent(
-                result -> {
-                  attempt.endedAt = observed.now();
-                  log.ended(observed, attempt.origin, attempt.request, result);
-                });
+            .ifPresent(result -> {
+              attempt.endedAt = observed.now();
+              log.ended(observed, attempt.origin, attempt.request, result);
+            });
       }
     }
     ofGroup.values().removeIf(a -> a.wantedAt.plus(FORGET_AFTER).isBefore(observed.now()));
@@ -221,17 +219,16 @@ public final class DrbdRequests {
     DrbdActionRequest request = attempt.request;
     storedOwnership
         .apply(observed.group())
-        .compose(
-            stored -> {
-              if (epoch(stored) != request.epoch()) {
-                return Future.failedFuture("the group's ownership has changed");
-              }
-              if (!attempt.logged) {
-                attempt.logged = true;
-                log.requested(observed, attempt.origin, request);
-              }
-              return publish(siteId, request);
-            })
+        .compose(stored -> {
+          if (epoch(stored) != request.epoch()) {
+            return Future.failedFuture("the group's ownership has changed");
+          }
+          if (!attempt.logged) {
+            attempt.logged = true;
+            log.requested(observed, attempt.origin, request);
+          }
+          return publish(siteId, request);
+        })
         .onFailure(e -> warn(request, e));
   }
 

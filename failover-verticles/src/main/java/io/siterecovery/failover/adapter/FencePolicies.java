@@ -94,12 +94,11 @@ public final class FencePolicies {
     // Without our username, the guard policy would deny our own writes.
     return cluster
         .identify()
-        .compose(
-            identity ->
-                identity
-                    .user()
-                    .map(user -> install(cluster, user, locations))
-                    .orElseGet(() -> Future.failedFuture(unknownUser())))
+        .compose(identity ->
+            identity
+                .user()
+                .map(user -> install(cluster, user, locations))
+                .orElseGet(() -> Future.failedFuture(unknownUser())))
         .onSuccess(_ -> isInstalled.put(new ClusterId(cluster.name()), true))
         .recover(e -> withoutPolicy(cluster, e))
         .onSuccess(_ -> installed.put(new ClusterId(cluster.name()), locations));
@@ -136,20 +135,19 @@ public final class FencePolicies {
             .map(Optional::isPresent);
     return Future.all(policy, binding)
         .map(_ -> policy.result() && binding.result())
-        .onSuccess(
-            there -> {
-              Boolean before = isInstalled.put(new ClusterId(cluster.name()), there);
-              if (!there && Boolean.TRUE.equals(before)) {
-                LOG.atWarn()
-                    .addKeyValue("tenant", tenant.name())
-                    .addKeyValue("cluster", cluster.name())
-                    .addKeyValue("policy", policyName)
-                    .log("fencing admission policy or its binding was deleted");
-              }
-              if (policy.result() && !binding.result()) {
-                repair(cluster);
-              }
-            })
+        .onSuccess(there -> {
+          Boolean before = isInstalled.put(new ClusterId(cluster.name()), there);
+          if (!there && Boolean.TRUE.equals(before)) {
+            LOG.atWarn()
+                .addKeyValue("tenant", tenant.name())
+                .addKeyValue("cluster", cluster.name())
+                .addKeyValue("policy", policyName)
+                .log("fencing admission policy or its binding was deleted");
+          }
+          if (policy.result() && !binding.result()) {
+            repair(cluster);
+          }
+        })
         .map(there -> there && !hasStoppedCache(new ClusterId(cluster.name())));
   }
 
@@ -177,11 +175,10 @@ public final class FencePolicies {
 
   private Future<Void> install(KubernetesApi cluster, String user, List<String> namespaces) {
     return install(cluster, user, namespaces, VERSIONS.getFirst())
-        .recover(
-            e ->
-                is(e, Reason.NOT_FOUND)
-                    ? install(cluster, user, namespaces, VERSIONS.getLast())
-                    : Future.failedFuture(e));
+        .recover(e ->
+            is(e, Reason.NOT_FOUND)
+                ? install(cluster, user, namespaces, VERSIONS.getLast())
+                : Future.failedFuture(e));
   }
 
   private Future<Void> install(
@@ -190,23 +187,22 @@ public final class FencePolicies {
     Future<List<JsonNode>> bindings =
         present(cluster, ResourceKind.ADMISSION_POLICY_BINDING, version);
     return Future.all(policies, bindings)
-        .compose(
-            _ -> {
-              Future<Void> done = Future.succeededFuture();
-              for (PolicyObject policy : FencePolicy.of(tenant.name(), namespaces, user)) {
-                boolean binds = policy.kind().equals(ResourceKind.ADMISSION_POLICY_BINDING);
-                if (binds
-                    && hasStoppedCache(new ClusterId(cluster.name()))
-                    && policyName.equals(policy.object().at("/metadata/name").asText())) {
-                  // The old entries in the cache would keep VMs from starting after a failover.
-                  policy.object().withObject("/spec").putArray("validationActions").add("Audit");
-                }
-                if (!isIn((binds ? bindings : policies).result(), policy)) {
-                  done = done.compose(_ -> ensure(cluster, policy.at(version)));
-                }
-              }
-              return done;
-            })
+        .compose(_ -> {
+          Future<Void> done = Future.succeededFuture();
+          for (PolicyObject policy : FencePolicy.of(tenant.name(), namespaces, user)) {
+            boolean binds = policy.kind().equals(ResourceKind.ADMISSION_POLICY_BINDING);
+            if (binds
+                && hasStoppedCache(new ClusterId(cluster.name()))
+                && policyName.equals(policy.object().at("/metadata/name").asText())) {
+              // The old entries in the cache would keep VMs from starting after a failover.
+              policy.object().withObject("/spec").putArray("validationActions").add("Audit");
+            }
+            if (!isIn((binds ? bindings : policies).result(), policy)) {
+              done = done.compose(_ -> ensure(cluster, policy.at(version)));
+            }
+          }
+          return done;
+        })
         .onSuccess(_ -> served.put(new ClusterId(cluster.name()), version));
   }
 
@@ -241,16 +237,14 @@ public final class FencePolicies {
     ObjectNode content = content(policy);
     return cluster
         .get(policy.kind(), "", name)
-        .compose(
-            present -> {
-              if (present.isEmpty()) {
-                return create(cluster, policy)
-                    .recover(e -> change(cluster, policy, content, name, e));
-              }
-              return KubernetesJson.covers(KubernetesJson.tree(present.get()), content)
-                  ? Future.succeededFuture()
-                  : cluster.mergePatch(policy.kind(), "", name, content).mapEmpty();
-            });
+        .compose(present -> {
+          if (present.isEmpty()) {
+            return create(cluster, policy).recover(e -> change(cluster, policy, content, name, e));
+          }
+          return KubernetesJson.covers(KubernetesJson.tree(present.get()), content)
+              ? Future.succeededFuture()
+              : cluster.mergePatch(policy.kind(), "", name, content).mapEmpty();
+        });
   }
 
   private static Future<Void> change(

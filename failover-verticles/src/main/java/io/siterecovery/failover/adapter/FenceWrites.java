@@ -114,17 +114,16 @@ public final class FenceWrites {
         now.isEmpty()
             ? Future.succeededFuture()
             : fence.isPresent() ? patch(ref, fence.get(), now) : create(ref, now);
-    written.onComplete(
-        result -> {
-          for (PendingChange change : now) {
-            if (result.succeeded()) {
-              change.done().complete();
-            } else {
-              change.done().fail(result.cause());
-            }
-          }
-          next(ref);
-        });
+    written.onComplete(result -> {
+      for (PendingChange change : now) {
+        if (result.succeeded()) {
+          change.done().complete();
+        } else {
+          change.done().fail(result.cause());
+        }
+      }
+      next(ref);
+    });
   }
 
   private void next(FenceRef ref) {

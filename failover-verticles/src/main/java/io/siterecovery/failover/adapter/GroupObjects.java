@@ -80,17 +80,16 @@ public final class GroupObjects {
     annotations.putNull(ApiGroups.COPY_OF);
     return at(e.cluster(), group)
         .mergePatch(patch)
-        .onSuccess(
-            kept ->
-                at(e.cluster(), group)
-                    .recordEvent(
-                        kept.meta().uid(),
-                        "GroupKept",
-                        "The original ProtectionGroup no longer exists, so this copy has replaced it and"
-                            + " the VMs remain protected. To stop protecting them, delete the group on "
-                            + e.cluster(),
-                        true,
-                        ports.clock().instant()));
+        .onSuccess(kept ->
+            at(e.cluster(), group)
+                .recordEvent(
+                    kept.meta().uid(),
+                    "GroupKept",
+                    "The original ProtectionGroup no longer exists, so this copy has replaced it and"
+                        + " the VMs remain protected. To stop protecting them, delete the group on "
+                        + e.cluster(),
+                    true,
+                    ports.clock().instant()));
   }
 
   public Future<?> recordLabels(GroupId group, GroupEffect.RecordLabels e) {

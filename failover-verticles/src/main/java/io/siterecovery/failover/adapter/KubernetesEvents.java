@@ -32,13 +32,12 @@ public final class KubernetesEvents {
     new KubernetesEvent(
             about.kind(), about.namespace(), about.name(), about.uid(), reason, message, warning)
         .write(cluster, at, ports.instanceId(), ports.eventCount().getAndIncrement())
-        .onFailure(
-            e ->
-                LOG.atWarn()
-                    .addKeyValue("tenant", ports.tenant().name())
-                    .addKeyValue("about", about.name())
-                    .addKeyValue("event", reason)
-                    .addKeyValue("reason", String.valueOf(e.getMessage()))
-                    .log("failed to create Event"));
+        .onFailure(e ->
+            LOG.atWarn()
+                .addKeyValue("tenant", ports.tenant().name())
+                .addKeyValue("about", about.name())
+                .addKeyValue("event", reason)
+                .addKeyValue("reason", String.valueOf(e.getMessage()))
+                .log("failed to create Event"));
   }
 }

@@ -133,12 +133,11 @@ public final class LinstorApi {
 
   public Future<List<Snapshot>> snapshotsAsync(Collection<String> resources) {
     return readAsync("/v1/view/snapshots" + selecting(resources))
-        .map(
-            all ->
-                all.valueStream()
-                    .map(Snapshot::of)
-                    .filter(snapshot -> resources.contains(snapshot.resource()))
-                    .toList());
+        .map(all ->
+            all.valueStream()
+                .map(Snapshot::of)
+                .filter(snapshot -> resources.contains(snapshot.resource()))
+                .toList());
   }
 
   /** By their numbers; none if the resource does not exist. */
@@ -156,14 +155,13 @@ public final class LinstorApi {
     ObjectNode body = JSON.objectNode();
     var snapshots = body.putArray("snapshots");
     new TreeMap<>(nodes)
-        .forEach(
-            (resource, node) ->
-                snapshots
-                    .addObject()
-                    .put("name", name)
-                    .put("resource_name", resource)
-                    .putArray("nodes")
-                    .add(node));
+        .forEach((resource, node) ->
+            snapshots
+                .addObject()
+                .put("name", name)
+                .put("resource_name", resource)
+                .putArray("nodes")
+                .add(node));
     return change("POST", "/v1/actions/snapshot/multi", body);
   }
 
@@ -177,9 +175,8 @@ public final class LinstorApi {
     body.putObject("override_props").put(RESUMED, mark);
     return route
         .call("PUT", DEFINITIONS + resource, body, deadline)
-        .compose(
-            response ->
-                response.code() == 404 ? Future.succeededFuture() : LinstorResponses.ok(response));
+        .compose(response ->
+            response.code() == 404 ? Future.succeededFuture() : LinstorResponses.ok(response));
   }
 
   /** Removes the property that {@link #resumeWrites} has set. */

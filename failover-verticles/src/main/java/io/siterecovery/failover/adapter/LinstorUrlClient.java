@@ -46,16 +46,14 @@ final class LinstorUrlClient implements LinstorRoute {
   public Future<ServiceAnswer> call(
       String method, String path, @Nullable JsonNode body, Duration deadline) {
     return (current == null ? read(false) : Future.succeededFuture(current.client()))
-        .compose(
-            client ->
-                client
-                    .call(method, path, body, deadline)
-                    .andThen(
-                        response -> {
-                          if (response.failed() || LinstorResponses.isRejected(response.result())) {
-                            read(true);
-                          }
-                        }));
+        .compose(client ->
+            client
+                .call(method, path, body, deadline)
+                .andThen(response -> {
+                  if (response.failed() || LinstorResponses.isRejected(response.result())) {
+                    read(true);
+                  }
+                }));
   }
 
   @Override
@@ -73,14 +71,12 @@ final class LinstorUrlClient implements LinstorRoute {
           quorum
               .get(ResourceKind.SECRET, namespace, LinstorSecret.NAME)
               .recover(LinstorUrlClient::unreadable)
-              .map(
-                  found ->
-                      found.<JsonNode>map(KubernetesJson::tree).orElse(MissingNode.getInstance()))
-              .map(
-                  secret ->
-                      midTest && secret.isMissingNode() && current != null
-                          ? current.client()
-                          : use(LinstorSecret.endpoint(url, secret)));
+              .map(found ->
+                  found.<JsonNode>map(KubernetesJson::tree).orElse(MissingNode.getInstance()))
+              .map(secret ->
+                  midTest && secret.isMissingNode() && current != null
+                      ? current.client()
+                      : use(LinstorSecret.endpoint(url, secret)));
     }
     return reading;
   }

@@ -42,26 +42,24 @@ public record NamespaceQuotas(Ports ports) {
     var quotas = read(namespace, ResourceKind.RESOURCE_QUOTA);
     var ranges = read(namespace, ResourceKind.LIMIT_RANGE);
     return Future.join(quotas, ranges)
-        .transform(
-            both -> {
-              if (required && both.failed()) {
-                return Future.failedFuture(both.cause());
-              }
-              List<Bound> bounds = new ArrayList<>();
-              if (quotas.succeeded()) {
-                quotas.result().forEach(quota -> quota(namespace, quota, bounds));
-              }
-              if (ranges.succeeded()) {
-                ranges.result().forEach(range -> range(namespace, range, bounds));
-              }
-              Optional<String> unknown =
-                  Optional.ofNullable(both.cause())
-                      .map(
-                          failure ->
-                              "the limits of namespace %s cannot be read: %s"
-                                  .formatted(namespace.namespace(), SiteUsage.why(failure)));
-              return Future.succeededFuture(new RemainingQuota(bounds, unknown));
-            });
+        .transform(both -> {
+          if (required && both.failed()) {
+            return Future.failedFuture(both.cause());
+          }
+          List<Bound> bounds = new ArrayList<>();
+          if (quotas.succeeded()) {
+            quotas.result().forEach(quota -> quota(namespace, quota, bounds));
+          }
+          if (ranges.succeeded()) {
+            ranges.result().forEach(range -> range(namespace, range, bounds));
+          }
+          Optional<String> unknown =
+              Optional.ofNullable(both.cause())
+                  .map(failure ->
+                      "the limits of namespace %s cannot be read: %s"
+                          .formatted(namespace.namespace(), SiteUsage.why(failure)));
+          return Future.succeededFuture(new RemainingQuota(bounds, unknown));
+        });
   }
 
   private Future<List<GenericKubernetesResource>> read(SiteNamespace namespace, ResourceKind kind) {
@@ -80,21 +78,18 @@ public record NamespaceQuotas(Ports ports) {
     quota
         .at("/spec/hard")
         .properties()
-        .forEach(
-            hard -> {
-              String name = hard.getKey();
-              long used = amount(name, quota.at("/status/used").path(name));
-              String resource =
-                  COUNTED.contains(name)
-                      ? RemainingQuota.VMS
-                      : name.replaceFirst("^requests\\.", "");
-              bounds.add(
-                  new Bound(
-                      from("ResourceQuota", object, namespace),
-                      resource,
-                      amount(name, hard.getValue()) - used,
-                      false));
-            });
+        .forEach(hard -> {
+          String name = hard.getKey();
+          long used = amount(name, quota.at("/status/used").path(name));
+          String resource =
+              COUNTED.contains(name) ? RemainingQuota.VMS : name.replaceFirst("^requests\\.", "");
+          bounds.add(
+              new Bound(
+                  from("ResourceQuota", object, namespace),
+                  resource,
+                  amount(name, hard.getValue()) - used,
+                  false));
+        });
   }
 
   private static void range(
@@ -104,14 +99,13 @@ public record NamespaceQuotas(Ports ports) {
         limit
             .path("max")
             .properties()
-            .forEach(
-                max ->
-                    bounds.add(
-                        new Bound(
-                            from("LimitRange", object, namespace),
-                            max.getKey(),
-                            amount(max.getKey(), max.getValue()),
-                            true)));
+            .forEach(max ->
+                bounds.add(
+                    new Bound(
+                        from("LimitRange", object, namespace),
+                        max.getKey(),
+                        amount(max.getKey(), max.getValue()),
+                        true)));
       }
     }
   }

@@ -28,16 +28,10 @@ public record NetworkUsers(Ports ports, TenantView view, ClusterId site, String 
             ? ports.tenant().dr()
             : ports.tenant().primary();
     return fenced.stream()
-        .filter(
-            vm ->
-                view.get(
-                        VirtualMachineFact.class,
-                        other,
-                        ResourceKind.VIRTUAL_MACHINE,
-                        namespace,
-                        vm)
-                    .filter(original -> !original.meta().deleting())
-                    .isPresent())
+        .filter(vm ->
+            view.get(VirtualMachineFact.class, other, ResourceKind.VIRTUAL_MACHINE, namespace, vm)
+                .filter(original -> !original.meta().deleting())
+                .isPresent())
         .collect(Collectors.toSet());
   }
 

@@ -44,12 +44,11 @@ public record ObjectUsers(KubernetesApi cluster, String namespace, Set<String> i
     objects.stream()
         .filter(object -> !object.kind().equals(ResourceKind.PERSISTENT_VOLUME))
         .collect(Collectors.partitioningBy(Used::isShared, Collectors.toSet()))
-        .forEach(
-            (shared, some) -> {
-              if (!some.isEmpty()) {
-                scans.add(scan(shared ? null : namespace, some, counts, used));
-              }
-            });
+        .forEach((shared, some) -> {
+          if (!some.isEmpty()) {
+            scans.add(scan(shared ? null : namespace, some, counts, used));
+          }
+        });
     return Future.all(scans).map(_ -> used);
   }
 
@@ -70,15 +69,14 @@ public record ObjectUsers(KubernetesApi cluster, String namespace, Set<String> i
             cluster.find(ResourceKind.VIRTUAL_MACHINE, in, null, track(ofVm, objects, used)),
             cluster.find(ResourceKind.POD, in, null, track(ofPod, objects, used)))
         .<Void>mapEmpty()
-        .recover(
-            failure -> {
-              if (failure instanceof KubernetesFailure refusal
-                  && refusal.reason() == Reason.FORBIDDEN) {
-                used.addAll(objects);
-                return Future.succeededFuture();
-              }
-              return Future.failedFuture(failure);
-            });
+        .recover(failure -> {
+          if (failure instanceof KubernetesFailure refusal
+              && refusal.reason() == Reason.FORBIDDEN) {
+            used.addAll(objects);
+            return Future.succeededFuture();
+          }
+          return Future.failedFuture(failure);
+        });
   }
 
   /** Matches nothing, so that listed objects are not retained in memory. */

@@ -95,15 +95,14 @@ public final class OwnershipStore {
   public Future<Map<GroupId, ObservedOwnership>> readAll() {
     return quorum
         .list(KIND, namespace, (String) null)
-        .map(
-            found -> {
-              Map<GroupId, ObservedOwnership> all = new LinkedHashMap<>();
-              for (GenericKubernetesResource each : found) {
-                GroupOwnershipSpec spec = ResourceJson.spec(each, GroupOwnershipSpec.class);
-                all.put(new GroupId(spec.namespace(), spec.group()), updateView(each));
-              }
-              return all;
-            });
+        .map(found -> {
+          Map<GroupId, ObservedOwnership> all = new LinkedHashMap<>();
+          for (GenericKubernetesResource each : found) {
+            GroupOwnershipSpec spec = ResourceJson.spec(each, GroupOwnershipSpec.class);
+            all.put(new GroupId(spec.namespace(), spec.group()), updateView(each));
+          }
+          return all;
+        });
   }
 
   private Future<ObservedOwnership> refreshOnConflict(GroupId group, Throwable failed) {

@@ -70,11 +70,10 @@ public final class RequesterLookup {
   private Optional<CustomResourceFact> runOf(ObjectRef ref, CustomResourceFact object) {
     String uid = object.meta().annotations().get(ApiGroups.RUN_UID);
     return view.list(FactKey.QUORUM, ResourceKind.RECOVERY_RUN, ref.namespace()).values().stream()
-        .flatMap(
-            fact ->
-                fact instanceof CustomResourceFact run && run.meta().uid().equals(uid)
-                    ? Stream.of(run)
-                    : Stream.empty())
+        .flatMap(fact ->
+            fact instanceof CustomResourceFact run && run.meta().uid().equals(uid)
+                ? Stream.of(run)
+                : Stream.empty())
         .findFirst()
         .filter(_ -> isOfRun(ref, object));
   }

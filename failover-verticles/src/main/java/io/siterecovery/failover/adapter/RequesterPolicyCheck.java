@@ -35,13 +35,10 @@ public final class RequesterPolicyCheck {
             .map(wanted -> lastModified(cluster, policy, wanted, kind))
             .toList();
     return Future.all(Stream.concat(Stream.of(we), written.stream()).toList())
-        .map(
-            _ ->
-                written.stream().allMatch(part -> part.result().isPresent())
-                    ? we.result()
-                        .user()
-                        .flatMap(user -> latest(written).map(at -> new Trust(at, user)))
-                    : Optional.empty());
+        .map(_ ->
+            written.stream().allMatch(part -> part.result().isPresent())
+                ? we.result().user().flatMap(user -> latest(written).map(at -> new Trust(at, user)))
+                : Optional.empty());
   }
 
   private static Optional<Instant> latest(List<Future<Optional<Instant>>> written) {
@@ -56,19 +53,17 @@ public final class RequesterPolicyCheck {
     List<JsonNode> rules = OrdererPolicy.rules(wanted, kind);
     return cluster
         .get(wanted.kind(), "", name)
-        .map(
-            found ->
-                found
-                    .map(KubernetesJson::tree)
-                    .filter(o -> KubernetesJson.covers(o.path("spec"), spec))
-                    .filter(o -> hasAll(o, rules))
-                    .flatMap(RequesterPolicyCheck::lastModified))
-        .recover(
-            e ->
-                e instanceof KubernetesFailure f
-                        && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.NOT_FOUND)
-                    ? Future.succeededFuture(Optional.empty())
-                    : Future.failedFuture(e));
+        .map(found ->
+            found
+                .map(KubernetesJson::tree)
+                .filter(o -> KubernetesJson.covers(o.path("spec"), spec))
+                .filter(o -> hasAll(o, rules))
+                .flatMap(RequesterPolicyCheck::lastModified))
+        .recover(e ->
+            e instanceof KubernetesFailure f
+                    && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.NOT_FOUND)
+                ? Future.succeededFuture(Optional.empty())
+                : Future.failedFuture(e));
   }
 
   private static boolean hasAll(JsonNode policy, List<JsonNode> rules) {

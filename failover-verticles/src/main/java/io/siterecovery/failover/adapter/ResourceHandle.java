@@ -153,11 +153,10 @@ public final class ResourceHandle {
   public static Future<Void> unlessExists(Future<?> create) {
     return create
         .<Void>mapEmpty()
-        .recover(
-            e ->
-                e instanceof KubernetesFailure f && f.reason() == Reason.ALREADY_EXISTS
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(e));
+        .recover(e ->
+            e instanceof KubernetesFailure f && f.reason() == Reason.ALREADY_EXISTS
+                ? Future.succeededFuture()
+                : Future.failedFuture(e));
   }
 
   /** Records an Event about the object. */

@@ -118,12 +118,11 @@ public final class ResponseFacts {
    */
   public static <T> Future<T> evictIfNotFound(TenantView view, FactKey key, Future<T> call) {
     Optional<ClusterFact> observed = view.get(key);
-    return call.onFailure(
-        failure -> {
-          if (isGone(key, failure)) {
-            observed.ifPresent(fact -> view.notFound(key, fact));
-          }
-        });
+    return call.onFailure(failure -> {
+      if (isGone(key, failure)) {
+        observed.ifPresent(fact -> view.notFound(key, fact));
+      }
+    });
   }
 
   static boolean isGone(FactKey key, Throwable failure) {
@@ -154,12 +153,11 @@ public final class ResponseFacts {
     io.fabric8.kubernetes.api.model.ObjectMeta meta = response.getMetadata();
     Map<String, String> ours = new LinkedHashMap<>();
     Objects.requireNonNullElse(meta.getAnnotations(), Map.<String, String>of())
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(ApiGroups.PREFIX)) {
-                ours.put(key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.startsWith(ApiGroups.PREFIX)) {
+            ours.put(key, value);
+          }
+        });
     return new ObjectMeta(
         meta.getUid(),
         meta.getResourceVersion(),

@@ -22,17 +22,16 @@ public final class RetainedVolumes {
 
   private static Optional<GenericKubernetesResource> check(
       Optional<GenericKubernetesResource> volume) {
-    volume.ifPresent(
-        found -> {
-          Object policy = found.get("spec", "persistentVolumeReclaimPolicy");
-          if (!"Retain".equals(policy)) {
-            throw new KubernetesFailure(
-                KubernetesFailure.Reason.OTHER,
-                0,
-                "PersistentVolume %s has reclaim policy %s, not Retain, so its copy was not deleted"
-                    .formatted(found.getMetadata().getName(), policy));
-          }
-        });
+    volume.ifPresent(found -> {
+      Object policy = found.get("spec", "persistentVolumeReclaimPolicy");
+      if (!"Retain".equals(policy)) {
+        throw new KubernetesFailure(
+            KubernetesFailure.Reason.OTHER,
+            0,
+            "PersistentVolume %s has reclaim policy %s, not Retain, so its copy was not deleted"
+                .formatted(found.getMetadata().getName(), policy));
+      }
+    });
     return volume;
   }
 

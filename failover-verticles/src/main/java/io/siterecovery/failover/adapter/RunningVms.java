@@ -55,10 +55,9 @@ public final class RunningVms {
                   && isOn(attachment, "/spec/nodeName", hosts);
             });
     return Future.all(instances, launchers, attachments)
-        .map(
-            _ ->
-                new SourceInspection(
-                    instances.result(), launchers.result(), attachments.result(), owners, hosts));
+        .map(_ ->
+            new SourceInspection(
+                instances.result(), launchers.result(), attachments.result(), owners, hosts));
   }
 
   /** Records the VM of an object. Returns whether the object belongs to one of these VMs. */

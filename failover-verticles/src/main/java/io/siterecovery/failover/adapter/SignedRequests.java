@@ -36,21 +36,16 @@ public final class SignedRequests {
         .identify()
         .map(we -> we.user().filter(_ -> isRequest(kind)))
         .otherwise(Optional.empty())
-        .compose(
-            user -> {
-              Map<String, String> signed = new HashMap<>(annotations);
-              user.ifPresent(us -> signed.put(ApiGroups.ORDERED_BY, us));
-              return cluster.create(
-                  kind, ResponseFacts.object(kind, namespace, name, signed, parts));
-            })
-        .recover(
-            e ->
-                isRequest(kind)
-                        && e instanceof KubernetesFailure f
-                        && f.reason() == Reason.FORBIDDEN
-                    ? cluster.create(
-                        kind, ResponseFacts.object(kind, namespace, name, annotations, parts))
-                    : Future.failedFuture(e));
+        .compose(user -> {
+          Map<String, String> signed = new HashMap<>(annotations);
+          user.ifPresent(us -> signed.put(ApiGroups.ORDERED_BY, us));
+          return cluster.create(kind, ResponseFacts.object(kind, namespace, name, signed, parts));
+        })
+        .recover(e ->
+            isRequest(kind) && e instanceof KubernetesFailure f && f.reason() == Reason.FORBIDDEN
+                ? cluster.create(
+                    kind, ResponseFacts.object(kind, namespace, name, annotations, parts))
+                : Future.failedFuture(e));
   }
 
   private static boolean isRequest(ResourceKind kind) {

@@ -28,9 +28,8 @@ public record SiteUsage(Ports ports, ClusterId site) {
     NamespaceQuotas reader = new NamespaceQuotas(ports);
     List<Future<?>> reads =
         namespaces.stream()
-            .<Future<?>>map(
-                namespace ->
-                    reader.remaining(site, namespace).map(quota -> quotas.put(namespace, quota)))
+            .<Future<?>>map(namespace ->
+                reader.remaining(site, namespace).map(quota -> quotas.put(namespace, quota)))
             .toList();
     return Future.all(reads).map(quotas);
   }
@@ -40,13 +39,12 @@ public record SiteUsage(Ports ports, ClusterId site) {
     Sums all = new Sums();
     return count(null, all)
         .map(_ -> all.usage(List.of()))
-        .recover(
-            failure ->
-                own != null
-                        && failure instanceof KubernetesFailure refused
-                        && refused.reason() == Reason.FORBIDDEN
-                    ? podsOf(own)
-                    : Future.failedFuture(failure))
+        .recover(failure ->
+            own != null
+                    && failure instanceof KubernetesFailure refused
+                    && refused.reason() == Reason.FORBIDDEN
+                ? podsOf(own)
+                : Future.failedFuture(failure))
         .otherwise(
             failure -> new Sums().usage(List.of("its pods cannot be read: " + why(failure))));
   }
@@ -57,11 +55,9 @@ public record SiteUsage(Ports ports, ClusterId site) {
     for (String namespace : namespaces) {
       done = done.compose(_ -> count(namespace, sums));
     }
-    return done.map(
-        _ ->
-            sums.usage(
-                List.of(
-                    "the control plane may list only the pods of the deployment's namespaces")));
+    return done.map(_ ->
+        sums.usage(
+            List.of("the control plane may list only the pods of the deployment's namespaces")));
   }
 
   /**

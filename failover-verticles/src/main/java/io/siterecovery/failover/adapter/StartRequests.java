@@ -35,15 +35,14 @@ public final class StartRequests {
             .formatted(namespace, vm);
     return cluster
         .put(path, JsonNodeFactory.instance.objectNode())
-        .recover(
-            failure -> {
-              if (isInProgress(failure)) {
-                return Future.succeededFuture();
-              }
-              Fallback bySpec =
-                  Fallbacks.after(failure, Fallback.Kind.START_BY_SPEC, "Check the virt-api pods");
-              return otherwise.get().onSuccess(_ -> report.accept(bySpec));
-            });
+        .recover(failure -> {
+          if (isInProgress(failure)) {
+            return Future.succeededFuture();
+          }
+          Fallback bySpec =
+              Fallbacks.after(failure, Fallback.Kind.START_BY_SPEC, "Check the virt-api pods");
+          return otherwise.get().onSuccess(_ -> report.accept(bySpec));
+        });
   }
 
   /**
@@ -65,15 +64,14 @@ public final class StartRequests {
     return cluster
         .patchStatus(ResourceKind.VIRTUAL_MACHINE, namespace, vm, patch)
         .map(response -> ResponseFacts.patched(observed, response))
-        .recover(
-            failure -> {
-              if (!Fallbacks.isForbidden(failure)) {
-                return Future.failedFuture(failure);
-              }
-              report.accept(
-                  Fallbacks.after(failure, Fallback.Kind.REQUEST_STAYS, Fallback.APPLY_ROLES));
-              return Future.succeededFuture(observed);
-            });
+        .recover(failure -> {
+          if (!Fallbacks.isForbidden(failure)) {
+            return Future.failedFuture(failure);
+          }
+          report.accept(
+              Fallbacks.after(failure, Fallback.Kind.REQUEST_STAYS, Fallback.APPLY_ROLES));
+          return Future.succeededFuture(observed);
+        });
   }
 
   private static boolean isInProgress(Throwable failure) {

@@ -115,17 +115,16 @@ public final class StorageReader {
       Future.join(linstorCalls).onComplete(_ -> linstor.close());
       TenantExecutor.Timer timer = runtime.executor().after(patience, this::giveUp);
       return Future.all(controller, driver, sourceDriver, sharedBlock)
-          .map(
-              _ -> {
-                timer.cancel();
-                return new Storage(
-                    volumes,
-                    controller.result(),
-                    driver.result(),
-                    sourceDriver.result().controller() == CsiDriver.Controller.DOWN,
-                    sharedBlock.result(),
-                    List.copyOf(unknown));
-              });
+          .map(_ -> {
+            timer.cancel();
+            return new Storage(
+                volumes,
+                controller.result(),
+                driver.result(),
+                sourceDriver.result().controller() == CsiDriver.Controller.DOWN,
+                sharedBlock.result(),
+                List.copyOf(unknown));
+          });
     }
 
     private void giveUp() {
@@ -145,32 +144,29 @@ public final class StorageReader {
           .forEach(some -> calls.add(missing(some).map(missing::addAll)));
       LinstorProxy at = LinstorProxy.of(ports);
       return Future.all(calls)
-          .map(
-              _ ->
-                  new Storage.Controller(
-                      isLinstorDown
-                          ? Optional.of(
-                              "the namespace %s of the cluster %s"
-                                  .formatted(at.namespace(), at.cluster().name()))
-                          : Optional.empty(),
-                      nodes.result().map(StorageReader::online),
-                      missing));
+          .map(_ ->
+              new Storage.Controller(
+                  isLinstorDown
+                      ? Optional.of(
+                          "the namespace %s of the cluster %s"
+                              .formatted(at.namespace(), at.cluster().name()))
+                      : Optional.empty(),
+                  nodes.result().map(StorageReader::online),
+                  missing));
     }
 
     /** LINSTOR ignores the case of names. */
     private Future<List<String>> missing(List<String> resources) {
       String query = "?resource_definitions=" + String.join("&resource_definitions=", resources);
       return attempt("LINSTOR", get("/v1/resource-definitions" + query))
-          .map(
-              answer ->
-                  answer.stream()
-                      .map(
-                          found ->
-                              found.stream()
-                                  .map(d -> lower(Definition.of(d).name()))
-                                  .collect(Collectors.toSet()))
-                      .flatMap(known -> resources.stream().filter(r -> !known.contains(lower(r))))
-                      .toList());
+          .map(answer ->
+              answer.stream()
+                  .map(found ->
+                      found.stream()
+                          .map(d -> lower(Definition.of(d).name()))
+                          .collect(Collectors.toSet()))
+                  .flatMap(known -> resources.stream().filter(r -> !known.contains(lower(r))))
+                  .toList());
     }
 
     private Future<List<JsonNode>> get(String path) {
@@ -183,19 +179,17 @@ public final class StorageReader {
       var controllers = list(site, ResourceKind.POD, CsiDriver.CONTROLLER_PODS);
       var nodePods = list(site, ResourceKind.POD, CsiDriver.NODE_PODS);
       return Future.all(controllers, nodePods, csiNodes)
-          .map(
-              _ -> {
-                CsiDriver driver =
-                    CsiDriver.of(
-                        controllers.result(),
-                        nodePods.result().orElse(List.of()),
-                        csiNodes.result().orElse(List.of()));
-                if (nodePods.result().isPresent() && driver.readyOn().isEmpty()) {
-                  unknown.add(
-                      "%s has no pod with the label %s".formatted(site, CsiDriver.NODE_PODS));
-                }
-                return driver;
-              });
+          .map(_ -> {
+            CsiDriver driver =
+                CsiDriver.of(
+                    controllers.result(),
+                    nodePods.result().orElse(List.of()),
+                    csiNodes.result().orElse(List.of()));
+            if (nodePods.result().isPresent() && driver.readyOn().isEmpty()) {
+              unknown.add("%s has no pod with the label %s".formatted(site, CsiDriver.NODE_PODS));
+            }
+            return driver;
+          });
     }
 
     private Future<Optional<List<JsonNode>>> list(
@@ -230,11 +224,8 @@ public final class StorageReader {
           ports
               .cluster(site.name())
               .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, volume.namespace(), volume.claim())
-              .map(
-                  pvc ->
-                      pvc.map(KubernetesJson::tree)
-                          .filter(StorageReader::isSharedBlock)
-                          .isPresent());
+              .map(pvc ->
+                  pvc.map(KubernetesJson::tree).filter(StorageReader::isSharedBlock).isPresent());
       return attempt("PVC " + volume.pvc(), read).map(is -> is.orElse(false));
     }
 
@@ -245,15 +236,14 @@ public final class StorageReader {
       return answer
           .future()
           .map(Optional::of)
-          .otherwise(
-              failure -> {
-                if (QuorumLinstor.hasNoEndpoints(failure)) {
-                  isLinstorDown = true;
-                } else {
-                  unknown.add("%s could not be read: %s".formatted(what, why(failure)));
-                }
-                return Optional.empty();
-              });
+          .otherwise(failure -> {
+            if (QuorumLinstor.hasNoEndpoints(failure)) {
+              isLinstorDown = true;
+            } else {
+              unknown.add("%s could not be read: %s".formatted(what, why(failure)));
+            }
+            return Optional.empty();
+          });
     }
   }
 

@@ -68,22 +68,20 @@ public final class WriteResumption {
         Instant sent = clock.get();
         linstor
             .resumeWrites(resource, mark(), SHORT_TIMEOUT)
-            .onComplete(
-                response -> {
-                  disk.shortCallInFlight = false;
-                  disk.hangs = !clock.get().isBefore(sent.plus(SHORT_TIMEOUT));
-                  onResponse(resource, disk, response);
-                });
+            .onComplete(response -> {
+              disk.shortCallInFlight = false;
+              disk.hangs = !clock.get().isBefore(sent.plus(SHORT_TIMEOUT));
+              onResponse(resource, disk, response);
+            });
       }
       if (disk.hangs && !disk.longCallInFlight) {
         disk.longCallInFlight = true;
         linstor
             .resumeWrites(resource, mark(), LinstorApi.DEADLINE)
-            .onComplete(
-                response -> {
-                  disk.longCallInFlight = false;
-                  onResponse(resource, disk, response);
-                });
+            .onComplete(response -> {
+              disk.longCallInFlight = false;
+              onResponse(resource, disk, response);
+            });
       }
     }
   }

@@ -24,9 +24,8 @@ final class CopyAdaptation {
         pair.id().kind().equals(ResourceKind.VIRTUAL_MACHINE)
             ? observed
                 .site(direction.from())
-                .flatMap(
-                    site ->
-                        site.members().stream().filter(m -> m.name().equals(pair.vm())).findAny())
+                .flatMap(site ->
+                    site.members().stream().filter(m -> m.name().equals(pair.vm())).findAny())
             : Optional.empty();
     return new Adaptation(
         storageClasses(direction, tenant),
@@ -57,11 +56,10 @@ final class CopyAdaptation {
     boolean out = direction.from().equals(new ClusterId(tenant.primary()));
     var mappings = tenant.zone().storageClassMappings();
     if (mappings != null) {
-      mappings.forEach(
-          m ->
-              classes.put(
-                  out ? m.primaryStorageClass() : m.drStorageClass(),
-                  out ? m.drStorageClass() : m.primaryStorageClass()));
+      mappings.forEach(m ->
+          classes.put(
+              out ? m.primaryStorageClass() : m.drStorageClass(),
+              out ? m.drStorageClass() : m.primaryStorageClass()));
     }
     return classes;
   }

@@ -120,17 +120,15 @@ public final class DefinitionPairs {
       configuration(need)
           // A VM that has a revision does not need its cluster-wide instance type at either site.
           .filter(kind -> kind.namespaced() || !Boolean.TRUE.equals(need.optional()))
-          .filter(
-              _ ->
-                  !need.isOutside(namespace)
-                      && !SharedNetworks.isMapped(need, observed.networksFrom(direction.from())))
-          .ifPresent(
-              kind ->
-                  add(
-                      0,
-                      new ObjectRef(kind, need.namespace(), need.name()),
-                      member.name(),
-                      Boolean.TRUE.equals(need.optional())));
+          .filter(_ ->
+              !need.isOutside(namespace)
+                  && !SharedNetworks.isMapped(need, observed.networksFrom(direction.from())))
+          .ifPresent(kind ->
+              add(
+                  0,
+                  new ObjectRef(kind, need.namespace(), need.name()),
+                  member.name(),
+                  Boolean.TRUE.equals(need.optional())));
     }
     // The base image of an ephemeral disk is read only, but the VM cannot start without it.
     needs(member).stream()
@@ -275,11 +273,10 @@ public final class DefinitionPairs {
         .vm()
         .map(VirtualMachineFact::definition)
         .map(VirtualMachineDefinition::openInterfaces)
-        .ifPresent(
-            names ->
-                names.stream()
-                    .filter(known::containsKey)
-                    .forEach(name -> open.put(name, known.get(name))));
+        .ifPresent(names ->
+            names.stream()
+                .filter(known::containsKey)
+                .forEach(name -> open.put(name, known.get(name))));
     return open;
   }
 

@@ -109,10 +109,9 @@ public final class Definitions implements Capability {
 
   private boolean lacksPolicy(GroupId group) {
     return problems(group).problems().stream()
-        .anyMatch(
-            problem ->
-                problem instanceof SyncProblem.Missing
-                    && PodSelection.POLICIES.contains(problem.id().kind()));
+        .anyMatch(problem ->
+            problem instanceof SyncProblem.Missing
+                && PodSelection.POLICIES.contains(problem.id().kind()));
   }
 
   /** The end of a disk's first sync changes no object, so only DRBD's reports show it. */

@@ -69,10 +69,9 @@ final class NamespaceCopies {
                     throw failure;
               });
     }
-    return problem.map(
-        why ->
-            new SyncProblem.Missing(
-                new ObjectRef(ResourceKind.NAMESPACE, "", name), "is not created: " + why, false));
+    return problem.map(why ->
+        new SyncProblem.Missing(
+            new ObjectRef(ResourceKind.NAMESPACE, "", name), "is not created: " + why, false));
   }
 
   private Optional<String> create(String name, Direction direction) {
@@ -102,13 +101,12 @@ final class NamespaceCopies {
             .put("kind", ResourceKind.NAMESPACE.kind());
     ObjectNode labels = copy.putObject("metadata").put("name", name).putObject("labels");
     Objects.requireNonNullElse(source.get().getMetadata().getLabels(), Map.<String, String>of())
-        .forEach(
-            (key, value) -> {
-              if (key.equals(PRIMARY_NETWORK)
-                  || tenant.granted().network().namespaceLabels().contains(key)) {
-                labels.put(key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.equals(PRIMARY_NETWORK)
+              || tenant.granted().network().namespaceLabels().contains(key)) {
+            labels.put(key, value);
+          }
+        });
     await(target.create(ResourceKind.NAMESPACE, KubernetesJson.object(copy)));
     LOG.atInfo()
         .addKeyValue("tenant", tenant.name())

@@ -82,10 +82,9 @@ final class PodAffinityCheck {
     List<String> waiting =
         rules.stream()
             .filter(rule -> await(isUnmet(rule, names, direction)))
-            .map(
-                rule ->
-                    "VM %s cannot be scheduled on %s until a pod matching %s runs in namespace %s (required podAffinity)"
-                        .formatted(rule.vm(), direction.to(), rule.selector(), rule.namespace()))
+            .map(rule ->
+                "VM %s cannot be scheduled on %s until a pod matching %s runs in namespace %s (required podAffinity)"
+                    .formatted(rule.vm(), direction.to(), rule.selector(), rule.namespace()))
             .toList();
     results.put(group, new CachedResult(direction, rules, observed.now().plus(CACHE_TTL), waiting));
     return waiting;
@@ -104,11 +103,10 @@ final class PodAffinityCheck {
   private Future<Boolean> isUnmet(Rule rule, Set<String> members, Direction direction) {
 
     return has(direction.to(), rule, _ -> true)
-        .compose(
-            there ->
-                there
-                    ? Future.succeededFuture(there)
-                    : has(direction.from(), rule, pod -> members.contains(RunningVms.vmOf(pod))))
+        .compose(there ->
+            there
+                ? Future.succeededFuture(there)
+                : has(direction.from(), rule, pod -> members.contains(RunningVms.vmOf(pod))))
         .map(met -> !met)
         .otherwise(false);
   }

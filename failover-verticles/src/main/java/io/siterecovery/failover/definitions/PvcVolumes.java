@@ -53,11 +53,10 @@ record PvcVolumes(TenantView view, Direction direction) {
         .filter(kept -> !kept.equals(now.get()))
         .filter(kept -> !view.attached(direction.to().name(), kept))
         .filter(kept -> !isSame(volume(direction.from(), now.get()), volume(direction.to(), kept)))
-        .filter(
-            kept ->
-                volume(direction.from(), kept)
-                    .filter(source -> !source.phase().equals("Bound"))
-                    .isPresent())
+        .filter(kept ->
+            volume(direction.from(), kept)
+                .filter(source -> !source.phase().equals("Bound"))
+                .isPresent())
         .toList();
   }
 

@@ -98,10 +98,9 @@ final class SharedNetworks {
             .map(
                 "has an invalid mapping: %s. Correct spec.networkMappings of the ProtectionZone"
                     ::formatted)
-            .orElseGet(
-                () ->
-                    "does not exist in namespace %s on %s, and %s is mapped to it. Create it there"
-                        .formatted(NetworkMap.namespaceOf(network), direction.to(), entry.from())),
+            .orElseGet(() ->
+                "does not exist in namespace %s on %s, and %s is mapped to it. Create it there"
+                    .formatted(NetworkMap.namespaceOf(network), direction.to(), entry.from())),
         true);
   }
 

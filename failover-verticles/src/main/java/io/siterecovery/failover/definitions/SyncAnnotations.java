@@ -58,10 +58,9 @@ record SyncAnnotations(DeploymentServices services, SyncCache memory) {
     KubernetesEvents.InvolvedObject object =
         new KubernetesEvents.InvolvedObject(id.kind(), id.namespace(), id.name(), copy.uid());
     return seal.filter(value -> !copy.deleting() && !value.equals(memory.seals.get(id)))
-        .map(
-            value ->
-                ignoreRejection(Seals.write(standby(), object, value))
-                    .onSuccess(_ -> memory.seals.put(id, value)));
+        .map(value ->
+            ignoreRejection(Seals.write(standby(), object, value))
+                .onSuccess(_ -> memory.seals.put(id, value)));
   }
 
   /**
@@ -78,17 +77,16 @@ record SyncAnnotations(DeploymentServices services, SyncCache memory) {
         .map(ObjectMeta::uid)
         .filter(uid -> !uid.equals(copy.annotations().getOrDefault(ApiGroups.COPY_OF, uid)))
         .filter(uid -> Provenance.of(id.namespace(), id.name(), copy, uid).mayOverwrite())
-        .map(
-            uid ->
-                ignoreRejection(
-                    standby()
-                        .patch(
-                            id.kind(),
-                            id.namespace(),
-                            id.name(),
-                            JsonPatch.create()
-                                .testVersion(copy.resourceVersion())
-                                .add(path(ApiGroups.COPY_OF), uid))));
+        .map(uid ->
+            ignoreRejection(
+                standby()
+                    .patch(
+                        id.kind(),
+                        id.namespace(),
+                        id.name(),
+                        JsonPatch.create()
+                            .testVersion(copy.resourceVersion())
+                            .add(path(ApiGroups.COPY_OF), uid))));
   }
 
   private static String path(String annotation) {
@@ -124,11 +122,10 @@ record SyncAnnotations(DeploymentServices services, SyncCache memory) {
   private static Future<Void> ignoreRejection(Future<?> write) {
     return write
         .<Void>mapEmpty()
-        .recover(
-            failure ->
-                failure instanceof KubernetesFailure response && isFinal(response)
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(failure));
+        .recover(failure ->
+            failure instanceof KubernetesFailure response && isFinal(response)
+                ? Future.succeededFuture()
+                : Future.failedFuture(failure));
   }
 
   private static boolean isFinal(KubernetesFailure failure) {

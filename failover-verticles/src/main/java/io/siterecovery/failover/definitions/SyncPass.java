@@ -127,12 +127,9 @@ final class SyncPass {
 
   private Future<Void> sync(DefinitionPair pair, Future<Optional<JsonNode>> found) {
     return Future.join(read(memory.direction.from(), pair.id()), found)
-        .compose(
-            both ->
-                decide(
-                    pair,
-                    both.<Optional<JsonNode>>resultAt(0),
-                    both.<Optional<JsonNode>>resultAt(1)));
+        .compose(both ->
+            decide(
+                pair, both.<Optional<JsonNode>>resultAt(0), both.<Optional<JsonNode>>resultAt(1)));
   }
 
   /** After a failover, the recovered site's watch may lag, so its cache is bypassed. */
@@ -294,18 +291,17 @@ final class SyncPass {
   private Future<Void> ifUnused(DefinitionPair pair, JsonNode found, Supplier<Future<Void>> write) {
     ObjectRef id = pair.id();
     return isInUse(id, found)
-        .compose(
-            used -> {
-              if (!used) {
-                return write.get();
-              }
-              memory.postpone(
-                  pair,
-                  new SyncProblem.InUse(id, memory.direction),
-                  SyncRetry.Cause.TRANSIENT,
-                  runtime.now());
-              return Future.succeededFuture();
-            });
+        .compose(used -> {
+          if (!used) {
+            return write.get();
+          }
+          memory.postpone(
+              pair,
+              new SyncProblem.InUse(id, memory.direction),
+              SyncRetry.Cause.TRANSIENT,
+              runtime.now());
+          return Future.succeededFuture();
+        });
   }
 
   /**
@@ -336,14 +332,12 @@ final class SyncPass {
       Supplier<Future<JsonNode>> call) {
     return holds
         .compose(held -> held ? call.get().map(Optional::of) : nothing())
-        .onSuccess(
-            response ->
-                response.ifPresent(
-                    made -> {
-                      log(pair, done, differences);
-                      memory.recordWrite(
-                          pair, DefinitionCopy.digest(pair.id().kind(), made), runtime.now());
-                    }));
+        .onSuccess(response ->
+            response.ifPresent(made -> {
+              log(pair, done, differences);
+              memory.recordWrite(
+                  pair, DefinitionCopy.digest(pair.id().kind(), made), runtime.now());
+            }));
   }
 
   private static Future<Optional<JsonNode>> nothing() {
@@ -354,17 +348,15 @@ final class SyncPass {
   private Future<Void> delete(
       DefinitionPair pair, JsonNode found, DeletionReason reason, List<String> differences) {
     return isOwnershipUnchanged()
-        .compose(
-            held ->
-                held
-                    ? writes
-                        .delete(memory.direction.to(), pair.id(), found, reason)
-                        .onSuccess(
-                            _ -> {
-                              log(pair, "deleted", differences);
-                              memory.markMissing(pair);
-                            })
-                    : Future.succeededFuture());
+        .compose(held ->
+            held
+                ? writes
+                    .delete(memory.direction.to(), pair.id(), found, reason)
+                    .onSuccess(_ -> {
+                      log(pair, "deleted", differences);
+                      memory.markMissing(pair);
+                    })
+                : Future.succeededFuture());
   }
 
   /**
@@ -378,9 +370,8 @@ final class SyncPass {
           services
               .ownerships()
               .read(group)
-              .map(
-                  now ->
-                      now.map(ObservedOwnership::ownership).filter(decidedOn::equals).isPresent());
+              .map(now ->
+                  now.map(ObservedOwnership::ownership).filter(decidedOn::equals).isPresent());
       ownershipUnchanged = asked;
     }
     return asked;

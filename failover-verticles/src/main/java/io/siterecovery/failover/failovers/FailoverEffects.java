@@ -64,11 +64,8 @@ public final class FailoverEffects {
             cluster.dryRunPatch(
                 ResourceKind.VIRTUAL_MACHINE, group.namespace(), name, startPatch(vm)))
         .compose(_ -> fenceIfAdmitted(cluster))
-        .recover(
-            e ->
-                isDeniedByFence(e)
-                    ? Future.succeededFuture(Fence.HOLDS)
-                    : fenceAfterError(e, cluster));
+        .recover(e ->
+            isDeniedByFence(e) ? Future.succeededFuture(Fence.HOLDS) : fenceAfterError(e, cluster));
   }
 
   private static FactKey vmKey(KubernetesApi cluster, GroupId group, String name) {

@@ -72,12 +72,8 @@ public final class FailoverObserver {
   Optional<GroupId> lockedBy(FailoverRequest request) {
     return views.groups().stream()
         .filter(group -> group.name().equals(request.spec().protectionGroup()))
-        .filter(
-            group ->
-                views
-                    .ownership(group)
-                    .filter(o -> o.ownership().isLockedBy(request.uid()))
-                    .isPresent())
+        .filter(group ->
+            views.ownership(group).filter(o -> o.ownership().isLockedBy(request.uid())).isPresent())
         .findFirst();
   }
 
@@ -93,10 +89,9 @@ public final class FailoverObserver {
     return subject instanceof Subject.Known(var group, _, _)
         ? views
             .lockOfEnded(group)
-            .map(
-                lock ->
-                    "Failover %s has finished and is releasing its lock on %s"
-                        .formatted(lock.failover(), group))
+            .map(lock ->
+                "Failover %s has finished and is releasing its lock on %s"
+                    .formatted(lock.failover(), group))
         : Optional.empty();
   }
 
@@ -122,9 +117,8 @@ public final class FailoverObserver {
     return views.hasHold(group)
         && views
             .lockHolder(group)
-            .filter(
-                failover ->
-                    failover.status().path("conditions").findValuesAsText("type").contains("Held"))
+            .filter(failover ->
+                failover.status().path("conditions").findValuesAsText("type").contains("Held"))
             .isPresent();
   }
 
@@ -178,11 +172,10 @@ public final class FailoverObserver {
         request
             .fromSnapshot()
             .filter(_ -> !request.isDryRun())
-            .flatMap(
-                vm ->
-                    tenant
-                        .siteOf(request.spec().targetCluster())
-                        .flatMap(site -> views.restoredPvcProblem(group, site, vm)));
+            .flatMap(vm ->
+                tenant
+                    .siteOf(request.spec().targetCluster())
+                    .flatMap(site -> views.restoredPvcProblem(group, site, vm)));
     if (notRestored.isPresent()) {
       return new Subject.NotRestored(notRestored.get());
     }

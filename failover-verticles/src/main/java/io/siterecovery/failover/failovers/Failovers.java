@@ -289,11 +289,10 @@ public final class Failovers implements Capability {
           };
       // Many requests may be rejected at once, so those writes have low priority.
       Urgency urgency = next instanceof Active ? urgency(stored) : Urgency.TELLS;
-      urgency.during(
-          () -> {
-            steps.moveTo(stored, next, progress, memory);
-            return next;
-          });
+      urgency.during(() -> {
+        steps.moveTo(stored, next, progress, memory);
+        return next;
+      });
       if (next instanceof Active) {
         catchUp.advanced(memory, now);
       }
@@ -460,11 +459,10 @@ public final class Failovers implements Capability {
         .flatMap(name -> store.cached(name).map(fact -> records.read(name, fact)).stream())
         .filter(other -> other.state() instanceof Pending pending && pending.queued())
         .map(Stored::request)
-        .anyMatch(
-            request ->
-                !request.isDryRun()
-                    && !request.isCancelled()
-                    && observer.isFor(request, group.group(), group.now()));
+        .anyMatch(request ->
+            !request.isDryRun()
+                && !request.isCancelled()
+                && observer.isFor(request, group.group(), group.now()));
   }
 
   /** Reads the ownership into the view, and returns whether the view was behind. */

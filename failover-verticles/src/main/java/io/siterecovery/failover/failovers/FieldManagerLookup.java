@@ -46,12 +46,11 @@ public final class FieldManagerLookup {
     return ports
         .cluster(cluster)
         .get(kind, namespace, name)
-        .compose(
-            found ->
-                kind.equals(ResourceKind.FAILOVER)
-                        && found.filter(FieldManagerLookup::isOurTwin).isPresent()
-                    ? of(ResourceKind.ALIAS_FAILOVER, cluster, namespace, name)
-                    : Future.succeededFuture(found.flatMap(FieldManagerLookup::managerOfForce)));
+        .compose(found ->
+            kind.equals(ResourceKind.FAILOVER)
+                    && found.filter(FieldManagerLookup::isOurTwin).isPresent()
+                ? of(ResourceKind.ALIAS_FAILOVER, cluster, namespace, name)
+                : Future.succeededFuture(found.flatMap(FieldManagerLookup::managerOfForce)));
   }
 
   private static boolean isOurTwin(GenericKubernetesResource object) {

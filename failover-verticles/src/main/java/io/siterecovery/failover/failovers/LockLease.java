@@ -100,12 +100,11 @@ public final class LockLease {
             MicroTime.of(now));
     Published asked = new Published(accepted.uid(), now, List.of());
     published.put(accepted.group(), asked);
-    deferred.run(
-        () -> {
-          if (asked.equals(published.get(accepted.group()))) {
-            publishIfHeld(accepted, asked, spec);
-          }
-        });
+    deferred.run(() -> {
+      if (asked.equals(published.get(accepted.group()))) {
+        publishIfHeld(accepted, asked, spec);
+      }
+    });
   }
 
   private static boolean isFresh(Published before, AcceptedFailover accepted, Instant now) {
@@ -124,15 +123,14 @@ public final class LockLease {
     Instant expiry = Instant.now(ports.clock()).plus(READ_VALID_FOR);
     Urgency.TELLS
         .during(() -> ownerships.read(accepted.group()))
-        .onSuccess(
-            now -> {
-              boolean still =
-                  asked.equals(published.get(accepted.group()))
-                      && Instant.now(ports.clock()).isBefore(expiry);
-              if (still && now.filter(o -> isHeld(o, accepted)).isPresent()) {
-                Urgency.TELLS.during(() -> publish(accepted, asked.at(), spec));
-              }
-            });
+        .onSuccess(now -> {
+          boolean still =
+              asked.equals(published.get(accepted.group()))
+                  && Instant.now(ports.clock()).isBefore(expiry);
+          if (still && now.filter(o -> isHeld(o, accepted)).isPresent()) {
+            Urgency.TELLS.during(() -> publish(accepted, asked.at(), spec));
+          }
+        });
   }
 
   private static boolean isHeld(ObservedOwnership ownership, AcceptedFailover accepted) {
@@ -144,14 +142,13 @@ public final class LockLease {
     writing.put(accepted.group(), Future.join(refs.stream().map(ref -> put(ref, spec)).toList()));
     List<Watch> watches =
         refs.stream()
-            .map(
-                ref ->
-                    ref.cluster()
-                        .follow(
-                            ResourceKind.LEASE,
-                            ref.namespace(),
-                            Selector.named(ref.name()),
-                            new LeaseWatcher(accepted.group())))
+            .map(ref ->
+                ref.cluster()
+                    .follow(
+                        ResourceKind.LEASE,
+                        ref.namespace(),
+                        Selector.named(ref.name()),
+                        new LeaseWatcher(accepted.group())))
             .toList();
     Published now = new Published(accepted.uid(), at, watches);
     published.put(accepted.group(), now);
@@ -174,13 +171,12 @@ public final class LockLease {
     // A lease that is being written would otherwise be created after its deletion.
     return writing
         .getOrDefault(group, Future.succeededFuture())
-        .transform(
-            _ ->
-                Future.join(
-                    refs.stream()
-                        .filter(this::isReachable)
-                        .map(ref -> removeOrKeep(ref, uid))
-                        .toList()))
+        .transform(_ ->
+            Future.join(
+                refs.stream()
+                    .filter(this::isReachable)
+                    .map(ref -> removeOrKeep(ref, uid))
+                    .toList()))
         .mapEmpty();
   }
 
@@ -202,12 +198,11 @@ public final class LockLease {
   private Future<Void> remove(LeaseRef ref, String uid) {
     return ref.cluster()
         .get(ResourceKind.LEASE, ref.namespace(), ref.name())
-        .compose(
-            found ->
-                found
-                    .filter(lease -> holder(lease).equals(identity(uid)))
-                    .map(lease -> remove(ref, lease))
-                    .orElseGet(Future::succeededFuture));
+        .compose(found ->
+            found
+                .filter(lease -> holder(lease).equals(identity(uid)))
+                .map(lease -> remove(ref, lease))
+                .orElseGet(Future::succeededFuture));
   }
 
   private Future<Void> remove(LeaseRef ref, GenericKubernetesResource lease) {
@@ -219,12 +214,11 @@ public final class LockLease {
             ref.name(),
             lease.getMetadata().getUid(),
             DeletionReason.LOCK_RELEASED)
-        .recover(
-            e ->
-                e instanceof KubernetesFailure f
-                        && (f.reason() == Reason.NOT_FOUND || f.reason() == Reason.CONFLICT)
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(e));
+        .recover(e ->
+            e instanceof KubernetesFailure f
+                    && (f.reason() == Reason.NOT_FOUND || f.reason() == Reason.CONFLICT)
+                ? Future.succeededFuture()
+                : Future.failedFuture(e));
   }
 
   private static String holder(GenericKubernetesResource lease) {
@@ -298,11 +292,10 @@ public final class LockLease {
             ResponseFacts.object(
                 ResourceKind.LEASE, ref.namespace(), ref.name(), Map.of(), Map.of("spec", spec)))
         .<Void>mapEmpty()
-        .recover(
-            e ->
-                e instanceof KubernetesFailure f && f.reason() == Reason.ALREADY_EXISTS
-                    ? replace(ref, spec)
-                    : Future.succeededFuture());
+        .recover(e ->
+            e instanceof KubernetesFailure f && f.reason() == Reason.ALREADY_EXISTS
+                ? replace(ref, spec)
+                : Future.succeededFuture());
   }
 
   private static Future<Void> replace(LeaseRef ref, Map<String, Object> spec) {

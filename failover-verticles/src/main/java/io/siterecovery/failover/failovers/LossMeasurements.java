@@ -83,12 +83,11 @@ final class LossMeasurements {
     }
     if (!pending.isEmpty() && !batch.groups().isEmpty()) {
       Set<GroupId> changed = Set.copyOf(batch.groups());
-      pending.forEach(
-          (name, one) -> {
-            if (changed.contains(one.group())) {
-              queue.enqueue(name);
-            }
-          });
+      pending.forEach((name, one) -> {
+        if (changed.contains(one.group())) {
+          queue.enqueue(name);
+        }
+      });
     }
   }
 

@@ -67,15 +67,14 @@ public final class NodeTaints {
     Future<List<GenericKubernetesResource>> instances =
         cluster.list(ResourceKind.VIRTUAL_MACHINE_INSTANCE, null, (String) null);
     return Future.all(vms, instances)
-        .map(
-            _ ->
-                TaintSafety.affectedGroups(
-                    ports.tenant().name(),
-                    group,
-                    nodes,
-                    joined(vms.result(), instances.result(), own),
-                    own.movingThere(),
-                    own.carried()));
+        .map(_ ->
+            TaintSafety.affectedGroups(
+                ports.tenant().name(),
+                group,
+                nodes,
+                joined(vms.result(), instances.result(), own),
+                own.movingThere(),
+                own.carried()));
   }
 
   /** A node as it was read, with the keys of its taints in the order of the list. */
@@ -91,16 +90,13 @@ public final class NodeTaints {
     return ports
         .cluster(site.name())
         .get(ResourceKind.NODE, "", node)
-        .map(
-            found -> {
-              Optional<ObservedNode> observed = found.map(NodeTaints::observe);
-              Set<String> there = Set.copyOf(observed.map(ObservedNode::keys).orElse(List.of()));
-              removeFromView(
-                  site,
-                  node,
-                  Set.copyOf(drbd.stream().filter(key -> !there.contains(key)).toList()));
-              return observed;
-            });
+        .map(found -> {
+          Optional<ObservedNode> observed = found.map(NodeTaints::observe);
+          Set<String> there = Set.copyOf(observed.map(ObservedNode::keys).orElse(List.of()));
+          removeFromView(
+              site, node, Set.copyOf(drbd.stream().filter(key -> !there.contains(key)).toList()));
+          return observed;
+        });
   }
 
   /** Removes these taints and no others, if the node has not changed since it was read. */
@@ -121,11 +117,10 @@ public final class NodeTaints {
 
   private void removeFromView(ClusterId site, String node, Set<String> keys) {
     view.get(NodeFact.class, site.name(), ResourceKind.NODE, "", node)
-        .ifPresent(
-            fact ->
-                view.apply(
-                    new FactKey(site.name(), ResourceKind.NODE.qualified(), "", node),
-                    fact.without(keys)));
+        .ifPresent(fact ->
+            view.apply(
+                new FactKey(site.name(), ResourceKind.NODE.qualified(), "", node),
+                fact.without(keys)));
   }
 
   private static ObservedNode observe(GenericKubernetesResource node) {

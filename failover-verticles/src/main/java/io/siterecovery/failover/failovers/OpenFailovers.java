@@ -112,12 +112,11 @@ final class OpenFailovers {
             .filter(this::isEmergency)
             .map(groups::get)
             .collect(Collectors.toSet());
-    groups.forEach(
-        (name, group) -> {
-          if (names.contains(group) || (contested.contains(group) && hasHold(name))) {
-            concerned.add(name);
-          }
-        });
+    groups.forEach((name, group) -> {
+      if (names.contains(group) || (contested.contains(group) && hasHold(name))) {
+        concerned.add(name);
+      }
+    });
     concerned.removeIf(name -> store.cached(name).isEmpty());
     return concerned;
   }

@@ -64,27 +64,23 @@ final class PreflightRunner {
   FailoverState evaluate(
       Pending pending, Stored stored, Preflight.Observed observed, FailoverMemory memory) {
     return closedEarly(stored, observed)
-        .orElseGet(
-            () ->
-                OutageRefusals.explain(
-                    pending,
-                    evaluateNew(pending, stored, observed, memory),
-                    stored.request(),
-                    observed,
-                    deployment));
+        .orElseGet(() ->
+            OutageRefusals.explain(
+                pending,
+                evaluateNew(pending, stored, observed, memory),
+                stored.request(),
+                observed,
+                deployment));
   }
 
   private Optional<FailoverState> closedEarly(Stored stored, Preflight.Observed observed) {
     return observer
         .lockedBy(stored.request())
-        .flatMap(
-            group ->
-                views
-                    .ownership(group)
-                    .flatMap(
-                        o ->
-                            Preflight.closedEarly(
-                                stored.request(), observed, group, o.ownership())));
+        .flatMap(group ->
+            views
+                .ownership(group)
+                .flatMap(
+                    o -> Preflight.closedEarly(stored.request(), observed, group, o.ownership())));
   }
 
   /**

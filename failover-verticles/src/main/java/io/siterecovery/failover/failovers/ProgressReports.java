@@ -101,20 +101,18 @@ record ProgressReports(FailoverObserver observer, String tenant) {
     }
     GroupObservation group = observer.group(known.group(), observed.now());
     return DryRunForecast.of(request, observed, result, group)
-        .map(
-            forecast -> {
-              Optional<LossEstimate> loss =
-                  forecast
-                      .widestPlan()
-                      .filter(accepted -> !accepted.isRetry())
-                      .map(accepted -> estimatedLoss(accepted, group));
-              return Progress.forecast(
-                  new DryRunCautions(group, observed.target().orElseThrow(), storage)
-                      .addTo(
-                          forecast.members(), loss.map(LossEstimate::mismatches).orElse(List.of())),
-                  loss,
-                  forecast.estimate());
-            })
+        .map(forecast -> {
+          Optional<LossEstimate> loss =
+              forecast
+                  .widestPlan()
+                  .filter(accepted -> !accepted.isRetry())
+                  .map(accepted -> estimatedLoss(accepted, group));
+          return Progress.forecast(
+              new DryRunCautions(group, observed.target().orElseThrow(), storage)
+                  .addTo(forecast.members(), loss.map(LossEstimate::mismatches).orElse(List.of())),
+              loss,
+              forecast.estimate());
+        })
         .orElse(Progress.NONE);
   }
 

@@ -47,13 +47,12 @@ final class StalledStart {
       reader
           .read(fit.volumes(target), Optional.empty(), target, StorageReader.TIMEOUT)
           .map(storage -> fit.unattached(target, storage))
-          .onSuccess(
-              obstacles -> {
-                if (!obstacles.equals(found)) {
-                  found = obstacles;
-                  changed.run();
-                }
-              });
+          .onSuccess(obstacles -> {
+            if (!obstacles.equals(found)) {
+              found = obstacles;
+              changed.run();
+            }
+          });
     }
   }
 

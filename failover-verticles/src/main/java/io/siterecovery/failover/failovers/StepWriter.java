@@ -70,19 +70,18 @@ final class StepWriter {
     String message = FailoverStore.message(stored, next, progress);
     Map<String, String> details = FailoverStore.details(stored, next, progress);
     long epoch = views.epoch(group);
-    runtime.report(
-        () -> {
-          LOG.atInfo()
-              .addKeyValue("tenant", runtime.tenant())
-              .addKeyValue("group", group)
-              .addKeyValue("failover", stored.request().name())
-              .addKeyValue("correlationid", stored.request().uid())
-              .addKeyValue("from", from)
-              .addKeyValue("to", to)
-              .addKeyValue("reason", message)
-              .log("failover step");
-          log.step(group, stored.request().name(), stored.fact(), to, message, epoch, now, details);
-        });
+    runtime.report(() -> {
+      LOG.atInfo()
+          .addKeyValue("tenant", runtime.tenant())
+          .addKeyValue("group", group)
+          .addKeyValue("failover", stored.request().name())
+          .addKeyValue("correlationid", stored.request().uid())
+          .addKeyValue("from", from)
+          .addKeyValue("to", to)
+          .addKeyValue("reason", message)
+          .log("failover step");
+      log.step(group, stored.request().name(), stored.fact(), to, message, epoch, now, details);
+    });
   }
 
   /** The group in the failover's plan or, without a plan, the group in its spec. */

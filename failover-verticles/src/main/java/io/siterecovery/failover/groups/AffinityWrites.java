@@ -59,23 +59,19 @@ final class AffinityWrites {
             : updatesLive(key.cluster());
     String version = observed.meta().resourceVersion();
     return harmless
-        .compose(
-            yes ->
-                yes
-                    ? cluster.get(
-                        ResourceKind.VIRTUAL_MACHINE, key.namespace(), key.name(), version)
-                    : Future.succeededFuture(Optional.<GenericKubernetesResource>empty()))
-        .map(
-            found ->
-                found
-                    .map(KubernetesJson::tree)
-                    .map(vm -> ReplicaAffinity.patch(vm, weights))
-                    .filter(patch -> !patch.isEmpty()))
-        .compose(
-            patch ->
-                patch.isEmpty()
-                    ? Future.succeededFuture(Optional.empty())
-                    : send(key, patch.get(), version).map(Optional::of));
+        .compose(yes ->
+            yes
+                ? cluster.get(ResourceKind.VIRTUAL_MACHINE, key.namespace(), key.name(), version)
+                : Future.succeededFuture(Optional.<GenericKubernetesResource>empty()))
+        .map(found ->
+            found
+                .map(KubernetesJson::tree)
+                .map(vm -> ReplicaAffinity.patch(vm, weights))
+                .filter(patch -> !patch.isEmpty()))
+        .compose(patch ->
+            patch.isEmpty()
+                ? Future.succeededFuture(Optional.empty())
+                : send(key, patch.get(), version).map(Optional::of));
   }
 
   private Future<GenericKubernetesResource> send(FactKey key, ObjectNode patch, String version) {
@@ -97,22 +93,20 @@ final class AffinityWrites {
     return ports
         .cluster(cluster)
         .list(ResourceKind.KUBEVIRT, null, null)
-        .recover(
-            failure ->
-                Fallbacks.isForbidden(failure) || ResponseFacts.isNotFound(failure)
-                    ? Future.succeededFuture(List.of())
-                    : Future.failedFuture(failure))
-        .map(
-            found -> {
-              boolean live =
-                  !found.isEmpty()
-                      && found.stream()
-                          .map(KubernetesJson::tree)
-                          .allMatch(RolloutStrategy::isLiveUpdate);
-              if (!live) {
-                stagedUntil.put(cluster, now.plus(STAGED_TTL));
-              }
-              return live;
-            });
+        .recover(failure ->
+            Fallbacks.isForbidden(failure) || ResponseFacts.isNotFound(failure)
+                ? Future.succeededFuture(List.of())
+                : Future.failedFuture(failure))
+        .map(found -> {
+          boolean live =
+              !found.isEmpty()
+                  && found.stream()
+                      .map(KubernetesJson::tree)
+                      .allMatch(RolloutStrategy::isLiveUpdate);
+          if (!live) {
+            stagedUntil.put(cluster, now.plus(STAGED_TTL));
+          }
+          return live;
+        });
   }
 }

@@ -75,12 +75,11 @@ public final class EvictionExemptions implements Capability {
         services
             .view()
             .list(site.name(), ResourceKind.POD, namespace)
-            .forEach(
-                (name, fact) -> {
-                  if (fact instanceof LauncherPodFact pod && isOutdated(namespace, pod)) {
-                    writes.add(toggle(site, namespace, name, pod));
-                  }
-                });
+            .forEach((name, fact) -> {
+              if (fact instanceof LauncherPodFact pod && isOutdated(namespace, pod)) {
+                writes.add(toggle(site, namespace, name, pod));
+              }
+            });
       }
     }
     await(Future.join(writes));
@@ -115,19 +114,15 @@ public final class EvictionExemptions implements Capability {
         .cluster(site.name())
         .mergePatch(ResourceKind.POD, namespace, name, patch)
         .onSuccess(_ -> record(site, false))
-        .recover(
-            e -> {
-              if (e instanceof KubernetesFailure f
-                  && f.reason() == KubernetesFailure.Reason.FORBIDDEN) {
-                record(site, true);
-                queue.throttleUntil(
-                    namespace, services.runtime().now().plus(Duration.ofMinutes(1)));
-                return Future.succeededFuture();
-              }
-              return ResponseFacts.isNotFound(e)
-                  ? Future.succeededFuture()
-                  : Future.failedFuture(e);
-            });
+        .recover(e -> {
+          if (e instanceof KubernetesFailure f
+              && f.reason() == KubernetesFailure.Reason.FORBIDDEN) {
+            record(site, true);
+            queue.throttleUntil(namespace, services.runtime().now().plus(Duration.ofMinutes(1)));
+            return Future.succeededFuture();
+          }
+          return ResponseFacts.isNotFound(e) ? Future.succeededFuture() : Future.failedFuture(e);
+        });
   }
 
   private void record(ClusterId site, boolean refused) {

@@ -213,11 +213,10 @@ final class GroupStatuses {
     decision
         .report()
         .recheckAt()
-        .ifPresent(
-            at -> {
-              rechecks.put(group, at);
-              timers.enqueue(group);
-            });
+        .ifPresent(at -> {
+          rechecks.put(group, at);
+          timers.enqueue(group);
+        });
     if (decision.report().awaitsHeartbeats()) {
       return postpone(group, new DueStatus(now, now), now.plus(HEARTBEAT_DELAY));
     }

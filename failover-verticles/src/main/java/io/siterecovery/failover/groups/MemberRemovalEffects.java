@@ -101,11 +101,10 @@ public final class MemberRemovalEffects {
 
   Future<?> unfenceLast(GroupId group, MemberRemoval.Step.UnfenceLast step) {
     return absent(step.goneFrom(), group.namespace(), step.vms())
-        .compose(
-            absent ->
-                absent.isEmpty()
-                    ? Future.succeededFuture()
-                    : fences.unfence(step.at(), group.namespace(), step.observed(), absent));
+        .compose(absent ->
+            absent.isEmpty()
+                ? Future.succeededFuture()
+                : fences.unfence(step.at(), group.namespace(), step.observed(), absent));
   }
 
   private Future<Set<String>> absent(ClusterId at, String namespace, Set<String> vms) {
@@ -113,16 +112,14 @@ public final class MemberRemovalEffects {
     Set<String> absent = new ConcurrentSkipListSet<>();
     return Future.all(
             vms.stream()
-                .map(
-                    vm ->
-                        cluster
-                            .get(ResourceKind.VIRTUAL_MACHINE, namespace, vm)
-                            .onSuccess(
-                                found -> {
-                                  if (found.isEmpty()) {
-                                    absent.add(vm);
-                                  }
-                                }))
+                .map(vm ->
+                    cluster
+                        .get(ResourceKind.VIRTUAL_MACHINE, namespace, vm)
+                        .onSuccess(found -> {
+                          if (found.isEmpty()) {
+                            absent.add(vm);
+                          }
+                        }))
                 .toList())
         .map(_ -> absent);
   }
@@ -135,21 +132,20 @@ public final class MemberRemovalEffects {
     KubernetesApi cluster = ports.cluster(at.name());
     return cluster
         .get(volume.kind(), "", volume.name())
-        .compose(
-            found -> {
-              String policy = found.map(MemberRemovalEffects::formerPolicy).orElse("");
-              if (policy.isEmpty()) {
-                return Future.succeededFuture();
-              }
-              ObjectNode patch = JsonNodeFactory.instance.objectNode();
-              patch
-                  .putObject("metadata")
-                  .put("resourceVersion", found.get().getMetadata().getResourceVersion())
-                  .putObject("annotations")
-                  .putNull(ApiGroups.RECLAIM_POLICY);
-              patch.putObject("spec").put("persistentVolumeReclaimPolicy", policy);
-              return cluster.mergePatch(volume.kind(), "", volume.name(), patch);
-            });
+        .compose(found -> {
+          String policy = found.map(MemberRemovalEffects::formerPolicy).orElse("");
+          if (policy.isEmpty()) {
+            return Future.succeededFuture();
+          }
+          ObjectNode patch = JsonNodeFactory.instance.objectNode();
+          patch
+              .putObject("metadata")
+              .put("resourceVersion", found.get().getMetadata().getResourceVersion())
+              .putObject("annotations")
+              .putNull(ApiGroups.RECLAIM_POLICY);
+          patch.putObject("spec").put("persistentVolumeReclaimPolicy", policy);
+          return cluster.mergePatch(volume.kind(), "", volume.name(), patch);
+        });
   }
 
   private static String formerPolicy(GenericKubernetesResource volume) {
@@ -158,11 +154,10 @@ public final class MemberRemovalEffects {
   }
 
   private static Future<Void> deleted(Future<Void> call) {
-    return call.recover(
-        failure ->
-            ResponseFacts.isNotFound(failure)
-                ? Future.succeededFuture()
-                : Future.failedFuture(failure));
+    return call.recover(failure ->
+        ResponseFacts.isNotFound(failure)
+            ? Future.succeededFuture()
+            : Future.failedFuture(failure));
   }
 
   /**

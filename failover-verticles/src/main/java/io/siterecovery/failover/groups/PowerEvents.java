@@ -34,14 +34,13 @@ public final class PowerEvents {
             group.namespace(),
             patch.name(),
             patch.observed().meta().uid());
-    deferred.run(
-        () ->
-            events.write(
-                ports.cluster(patch.cluster().name()),
-                vm,
-                notice.reason(),
-                notice.message(),
-                false,
-                at));
+    deferred.run(() ->
+        events.write(
+            ports.cluster(patch.cluster().name()),
+            vm,
+            notice.reason(),
+            notice.message(),
+            false,
+            at));
   }
 }

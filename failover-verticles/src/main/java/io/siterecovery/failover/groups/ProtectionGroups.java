@@ -252,11 +252,10 @@ public final class ProtectionGroups implements Capability {
   private static boolean stopsActiveSite(List<GroupEffect> wanted, GroupObservation observed) {
     return observed.ownership().flatMap(o -> o.ownership().lock()).isEmpty()
         && wanted.stream()
-            .anyMatch(
-                e ->
-                    e instanceof PatchVm vm
-                        && vm.power() == Power.STOP
-                        && vm.site().equals(observed.activeSite()));
+            .anyMatch(e ->
+                e instanceof PatchVm vm
+                    && vm.power() == Power.STOP
+                    && vm.site().equals(observed.activeSite()));
   }
 
   /**

@@ -66,25 +66,23 @@ final class QuiescedGuests {
                 .map(pod -> deletions.endPod(cluster, namespace, pod.getKey(), pod.getValue()))
                 .toList())
         .<Void>mapEmpty()
-        .onFailure(
-            failure -> {
-              if (!ResponseFacts.isNotFound(failure)) {
-                report.accept(
-                    Fallbacks.after(
-                        failure,
-                        Kind.FROZEN_SHUTDOWN,
-                        "Check why its virt-launcher pod cannot be deleted"));
-              }
-            })
+        .onFailure(failure -> {
+          if (!ResponseFacts.isNotFound(failure)) {
+            report.accept(
+                Fallbacks.after(
+                    failure,
+                    Kind.FROZEN_SHUTDOWN,
+                    "Check why its virt-launcher pod cannot be deleted"));
+          }
+        })
         .otherwiseEmpty();
   }
 
   private static void unfreeze(KubernetesApi cluster, String guest, Consumer<Fallback> report) {
     cluster
         .put(guest + "unfreeze", JsonNodeFactory.instance.objectNode())
-        .onFailure(
-            failure ->
-                report.accept(Fallbacks.after(failure, Kind.STAYS_FROZEN, Fallback.CHECK_AGENT)));
+        .onFailure(failure ->
+            report.accept(Fallbacks.after(failure, Kind.STAYS_FROZEN, Fallback.CHECK_AGENT)));
   }
 
   private QuiescedGuests() {}

@@ -77,10 +77,8 @@ final class RemovedCopies {
     return requireOriginal(group, step)
         .compose(_ -> requireRetained(cluster, unused))
         .compose(_ -> unseal(cluster, unused))
-        .compose(
-            dependencies ->
-                unseal(cluster, List.of(step.vm()))
-                    .map(vm -> new Unsealed(cluster, dependencies, vm)));
+        .compose(dependencies ->
+            unseal(cluster, List.of(step.vm())).map(vm -> new Unsealed(cluster, dependencies, vm)));
   }
 
   /** Fails if a copy has changed since it was unsealed. The VM then stays for the next attempt. */
@@ -98,15 +96,14 @@ final class RemovedCopies {
         step.at().name().equals(ports.tenant().primary()) ? ports.dr() : ports.primary();
     return active
         .get(ResourceKind.VIRTUAL_MACHINE, group.namespace(), step.vm().name())
-        .compose(
-            found ->
-                found.filter(vm -> vm.getMetadata().getDeletionTimestamp() == null).isPresent()
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(
-                        new KubernetesFailure(
-                            KubernetesFailure.Reason.CONFLICT,
-                            409,
-                            "the original of VM " + step.vm().name() + " has just been deleted")));
+        .compose(found ->
+            found.filter(vm -> vm.getMetadata().getDeletionTimestamp() == null).isPresent()
+                ? Future.succeededFuture()
+                : Future.failedFuture(
+                    new KubernetesFailure(
+                        KubernetesFailure.Reason.CONFLICT,
+                        409,
+                        "the original of VM " + step.vm().name() + " has just been deleted")));
   }
 
   private static Future<?> requireRetained(KubernetesApi cluster, List<ManagedObject> copies) {
@@ -152,10 +149,9 @@ final class RemovedCopies {
         new FactKey(cluster.name(), object.kind().qualified(), object.namespace(), object.name());
     return ResponseFacts.evictIfNotFound(view, key, write)
         .map(Optional::ofNullable)
-        .recover(
-            failure ->
-                ResponseFacts.isNotFound(failure)
-                    ? Future.succeededFuture(Optional.empty())
-                    : Future.failedFuture(failure));
+        .recover(failure ->
+            ResponseFacts.isNotFound(failure)
+                ? Future.succeededFuture(Optional.empty())
+                : Future.failedFuture(failure));
   }
 }

@@ -93,12 +93,11 @@ public final class ReplicaAffinities implements Capability {
   private void enqueueLeftOvers(ClusterId site) {
     for (String namespace : view.namespaces(site.name(), ResourceKind.VIRTUAL_MACHINE)) {
       view.list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace)
-          .forEach(
-              (name, vm) -> {
-                if (isLeftOver(vm)) {
-                  leftOvers.enqueue(key(site, namespace, name));
-                }
-              });
+          .forEach((name, vm) -> {
+            if (isLeftOver(vm)) {
+              leftOvers.enqueue(key(site, namespace, name));
+            }
+          });
     }
   }
 

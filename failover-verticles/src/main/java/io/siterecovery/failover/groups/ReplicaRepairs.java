@@ -116,11 +116,10 @@ final class ReplicaRepairs {
     return current
         .ownership()
         .lock()
-        .flatMap(
-            lock ->
-                views
-                    .operation(lock)
-                    .<ActionOrigin>map(fact -> new ActionOrigin.Failover(lock.failover(), fact)))
+        .flatMap(lock ->
+            views
+                .operation(lock)
+                .<ActionOrigin>map(fact -> new ActionOrigin.Failover(lock.failover(), fact)))
         .orElseGet(() -> new ActionOrigin.Automatic(current.uid()));
   }
 }

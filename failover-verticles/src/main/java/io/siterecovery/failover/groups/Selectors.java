@@ -120,15 +120,11 @@ public final class Selectors implements Capability {
             .filter(object -> vmNamespace(object).equals(group.namespace()))
             .flatMap(object -> read(Optional.empty(), object));
     return onQuorum
-        .or(
-            () ->
-                views.sites().stream()
-                    .flatMap(site -> originalAt(site, group).stream())
-                    .findFirst())
-        .filter(
-            original ->
-                original.selector().namespace() == null
-                    || original.selector().namespace().equals(group.namespace()))
+        .or(() ->
+            views.sites().stream().flatMap(site -> originalAt(site, group).stream()).findFirst())
+        .filter(original ->
+            original.selector().namespace() == null
+                || original.selector().namespace().equals(group.namespace()))
         .filter(_ -> services.tenant().ownsNamespace(group.namespace()) && !views.leaving(group));
   }
 
@@ -184,11 +180,10 @@ public final class Selectors implements Capability {
     for (GroupId group : selectors.keySet()) {
       original(group)
           .flatMap(original -> select(group, original, selectors))
-          .ifPresent(
-              write -> {
-                await(write.otherwiseEmpty());
-                writes.add(write);
-              });
+          .ifPresent(write -> {
+            await(write.otherwiseEmpty());
+            writes.add(write);
+          });
     }
     await(Future.join(writes));
     return Optional.empty();
@@ -234,13 +229,12 @@ public final class Selectors implements Capability {
     decision
         .get()
         .add()
-        .forEach(
-            vm ->
-                members.add(
-                    ProtectionGroupSpecMemberBuilder.builder()
-                        .name(vm)
-                        .namespace(original.site().isEmpty() ? group.namespace() : null)
-                        .build()));
+        .forEach(vm ->
+            members.add(
+                ProtectionGroupSpecMemberBuilder.builder()
+                    .name(vm)
+                    .namespace(original.site().isEmpty() ? group.namespace() : null)
+                    .build()));
     if (members.equals(listed)
         || !isInEffect
         || policy.notSettled().isPresent()

@@ -49,10 +49,9 @@ public final class SpecRevisions implements Capability {
         services.views().observe(group, runtime.instanceId(), runtime.now());
     return SyncDirection.of(observed)
         .flatMap(_ -> SpecRevision.toRecord(observed))
-        .map(
-            write -> {
-              await(services.groupObjects().settle(group, write));
-              return runtime.now();
-            });
+        .map(write -> {
+          await(services.groupObjects().settle(group, write));
+          return runtime.now();
+        });
   }
 }

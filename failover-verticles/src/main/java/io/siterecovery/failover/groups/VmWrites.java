@@ -75,15 +75,14 @@ final class VmWrites {
   Future<?> switchDisks(GroupId group, GroupEffect.SwitchDisks e) {
     KubernetesApi site = ports.cluster(e.cluster().name());
     return site.get(ResourceKind.VIRTUAL_MACHINE, group.namespace(), e.name())
-        .compose(
-            found ->
-                found.isEmpty()
-                    ? Future.succeededFuture()
-                    : site.mergePatch(
-                        ResourceKind.VIRTUAL_MACHINE,
-                        group.namespace(),
-                        e.name(),
-                        withRestoredDisks(KubernetesJson.tree(found.get()), e)));
+        .compose(found ->
+            found.isEmpty()
+                ? Future.succeededFuture()
+                : site.mergePatch(
+                    ResourceKind.VIRTUAL_MACHINE,
+                    group.namespace(),
+                    e.name(),
+                    withRestoredDisks(KubernetesJson.tree(found.get()), e)));
   }
 
   private static ObjectNode withRestoredDisks(JsonNode vm, GroupEffect.SwitchDisks e) {
@@ -111,14 +110,13 @@ final class VmWrites {
             ? patchVm(group, with(e, e.observed(), Power.KEPT_ON), Optional.empty())
             : Future.succeededFuture(e.observed());
     return recorded
-        .compose(
-            vm ->
-                StartRequests.cancel(
-                    ports.cluster(e.cluster().name()),
-                    group.namespace(),
-                    e.name(),
-                    vm,
-                    reporter(group, e)))
+        .compose(vm ->
+            StartRequests.cancel(
+                ports.cluster(e.cluster().name()),
+                group.namespace(),
+                e.name(),
+                vm,
+                reporter(group, e)))
         .compose(vm -> patchOrQuiesce(group, afterCancel(e, vm)).mapEmpty());
   }
 
@@ -203,16 +201,14 @@ final class VmWrites {
             ResourceKind.VM_RESTORE,
             restore ->
                 restore.at("/spec/target/name").asText().equals(e.name()) && isUnfinished(restore))
-        .compose(
-            by ->
-                by.isEmpty()
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(
-                        new KubernetesFailure(
-                            Reason.CONFLICT,
-                            409,
-                            "VM %s stays off for VirtualMachineRestore %s"
-                                .formatted(e.name(), by))));
+        .compose(by ->
+            by.isEmpty()
+                ? Future.succeededFuture()
+                : Future.failedFuture(
+                    new KubernetesFailure(
+                        Reason.CONFLICT,
+                        409,
+                        "VM %s stays off for VirtualMachineRestore %s".formatted(e.name(), by))));
   }
 
   private static boolean isUnfinished(JsonNode restore) {
@@ -220,10 +216,9 @@ final class VmWrites {
         && restore
             .at("/status/conditions")
             .valueStream()
-            .noneMatch(
-                one ->
-                    one.path("type").asText().equals("Failure")
-                        && one.path("status").asText().equals("True"));
+            .noneMatch(one ->
+                one.path("type").asText().equals("Failure")
+                    && one.path("status").asText().equals("True"));
   }
 
   /** The name of an object in the VM's namespace that matches; empty if there is none. */
@@ -233,19 +228,17 @@ final class VmWrites {
         .cluster(e.cluster().name())
         .find(kind, group.namespace(), null, matches)
         .map(found -> found.isEmpty() ? "" : found.getLast())
-        .recover(
-            failure -> {
-              // Roles of earlier releases do not permit this read.
-              if (Fallbacks.isForbidden(failure)) {
-                reporter(group, e)
-                    .accept(
-                        Fallbacks.after(
-                            failure, Fallback.Kind.UNCHECKED_START, Fallback.APPLY_ROLES));
-              } else if (!ResponseFacts.isNotFound(failure)) {
-                return Future.failedFuture(failure);
-              }
-              return Future.succeededFuture("");
-            });
+        .recover(failure -> {
+          // Roles of earlier releases do not permit this read.
+          if (Fallbacks.isForbidden(failure)) {
+            reporter(group, e)
+                .accept(
+                    Fallbacks.after(failure, Fallback.Kind.UNCHECKED_START, Fallback.APPLY_ROLES));
+          } else if (!ResponseFacts.isNotFound(failure)) {
+            return Future.failedFuture(failure);
+          }
+          return Future.succeededFuture("");
+        });
   }
 
   /** Records the migration on the VM instead of starting it, then forces a new decision. */
@@ -255,10 +248,9 @@ final class VmWrites {
     metadata.put("resourceVersion", e.observed().meta().resourceVersion());
     metadata.putObject("annotations").put(ApiGroups.MIGRATED_BY, migration);
     return write(e.cluster(), group, e.name(), e.observed(), patch)
-        .compose(
-            _ ->
-                Future.failedFuture(
-                    new KubernetesFailure(Reason.CONFLICT, 409, "migrated by " + migration)));
+        .compose(_ ->
+            Future.failedFuture(
+                new KubernetesFailure(Reason.CONFLICT, 409, "migrated by " + migration)));
   }
 
   /**
@@ -271,12 +263,11 @@ final class VmWrites {
         : ports
             .cluster(e.cluster().name())
             .get(ResourceKind.VIRTUAL_MACHINE, group.namespace(), e.name())
-            .compose(
-                vm ->
-                    patchVm(
-                        group,
-                        e,
-                        vm.map(v -> Tolerations.with(KubernetesJson.tree(v), e.tolerates()))));
+            .compose(vm ->
+                patchVm(
+                    group,
+                    e,
+                    vm.map(v -> Tolerations.with(KubernetesJson.tree(v), e.tolerates()))));
   }
 
   private Future<VirtualMachineFact> patchVm(

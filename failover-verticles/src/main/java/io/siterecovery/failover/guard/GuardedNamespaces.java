@@ -73,9 +73,8 @@ final class GuardedNamespaces {
   Future<Set<String>> boots() {
     return cluster
         .list(ResourceKind.NODE, null, null)
-        .map(
-            nodes ->
-                DirectRelease.boots(nodes.stream().<JsonNode>map(KubernetesJson::tree).toList()));
+        .map(nodes ->
+            DirectRelease.boots(nodes.stream().<JsonNode>map(KubernetesJson::tree).toList()));
   }
 
   Set<String> names() {
@@ -100,11 +99,10 @@ final class GuardedNamespaces {
     ObjectNode patch =
         next.map(guard -> guard.patch(deployment)).orElseGet(() -> StartGuard.removal(deployment));
     return version(namespace)
-        .compose(
-            version -> {
-              patch.withObject("/metadata").put("resourceVersion", version);
-              return cluster.mergePatch(ResourceKind.NAMESPACE, "", namespace, patch);
-            })
+        .compose(version -> {
+          patch.withObject("/metadata").put("resourceVersion", version);
+          return cluster.mergePatch(ResourceKind.NAMESPACE, "", namespace, patch);
+        })
         .onSuccess(this::store)
         .<Void>mapEmpty()
         .recover(e -> failed(namespace, e));
@@ -117,19 +115,18 @@ final class GuardedNamespaces {
     }
     return cluster
         .get(ResourceKind.NAMESPACE, "", namespace)
-        .map(
-            found -> {
-              if (found.isEmpty()) {
-                throw new KubernetesFailure(KubernetesFailure.Reason.NOT_FOUND, 404, namespace);
-              }
-              if (StartGuard.of(deployment, KubernetesJson.tree(found.get())).isPresent()) {
-                throw new KubernetesFailure(
-                    KubernetesFailure.Reason.CONFLICT,
-                    409,
-                    "namespace " + namespace + " already has a start guard");
-              }
-              return found.get().getMetadata().getResourceVersion();
-            });
+        .map(found -> {
+          if (found.isEmpty()) {
+            throw new KubernetesFailure(KubernetesFailure.Reason.NOT_FOUND, 404, namespace);
+          }
+          if (StartGuard.of(deployment, KubernetesJson.tree(found.get())).isPresent()) {
+            throw new KubernetesFailure(
+                KubernetesFailure.Reason.CONFLICT,
+                409,
+                "namespace " + namespace + " already has a start guard");
+          }
+          return found.get().getMetadata().getResourceVersion();
+        });
   }
 
   private Future<Void> failed(String namespace, Throwable e) {
@@ -175,18 +172,16 @@ final class GuardedNamespaces {
         .find(ResourceKind.VIRTUAL_MACHINE, namespace, null, vm -> !SiteVms.isHalted(vm))
         .onSuccess(alive::addAll)
         // Read last, because a halted VM gets no new instance.
-        .compose(
-            _ ->
-                cluster.find(
-                    ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                    namespace,
-                    null,
-                    instance -> !SiteVms.isFinal(instance)))
-        .map(
-            instances -> {
-              alive.addAll(instances);
-              alive.retainAll(vms);
-              return alive;
-            });
+        .compose(_ ->
+            cluster.find(
+                ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                namespace,
+                null,
+                instance -> !SiteVms.isFinal(instance)))
+        .map(instances -> {
+          alive.addAll(instances);
+          alive.retainAll(vms);
+          return alive;
+        });
   }
 }

@@ -86,12 +86,11 @@ public final class OutageReleases {
     Map<String, StartGuard> closed = new TreeMap<>();
     namespaces.names().stream()
         .filter(ports.tenant()::ownsNamespace)
-        .forEach(
-            name ->
-                namespaces
-                    .of(name)
-                    .filter(guard -> DirectRelease.isClosed(guard, boots))
-                    .ifPresent(guard -> closed.put(name, guard)));
+        .forEach(name ->
+            namespaces
+                .of(name)
+                .filter(guard -> DirectRelease.isClosed(guard, boots))
+                .ifPresent(guard -> closed.put(name, guard)));
     if (closed.isEmpty()) {
       return Optional.empty();
     }
@@ -100,29 +99,28 @@ public final class OutageReleases {
     Optional<List<GroupOwnershipSpec>> ownerships =
         other.isEmpty() && hasFrozenGroups() ? Optional.empty() : Optional.of(ownerships());
     List<Future<?>> writes = new ArrayList<>();
-    closed.forEach(
-        (name, guard) -> {
-          DirectRelease release =
-              new DirectRelease(
-                  runtime.tenant(),
-                  site,
-                  Objects.requireNonNull(here.get(name)),
-                  other.map(all -> all.get(name)),
-                  ownerships.map(
-                      all -> all.stream().filter(one -> one.namespace().equals(name)).toList()));
-          StartGuard next =
-              new StartGuard(
-                  guard.enforced(), guard.vms(), boots, release.holds(guard, boots).keySet());
-          if (!next.equals(guard) && !runtime.isClosed()) {
-            LOG.atInfo()
-                .addKeyValue("tenant", runtime.tenant())
-                .addKeyValue("cluster", site)
-                .addKeyValue("namespace", name)
-                .addKeyValue("held", next.held())
-                .log("updating the start guard without Kafka");
-            writes.add(namespaces.write(name, Optional.of(next)));
-          }
-        });
+    closed.forEach((name, guard) -> {
+      DirectRelease release =
+          new DirectRelease(
+              runtime.tenant(),
+              site,
+              Objects.requireNonNull(here.get(name)),
+              other.map(all -> all.get(name)),
+              ownerships.map(
+                  all -> all.stream().filter(one -> one.namespace().equals(name)).toList()));
+      StartGuard next =
+          new StartGuard(
+              guard.enforced(), guard.vms(), boots, release.holds(guard, boots).keySet());
+      if (!next.equals(guard) && !runtime.isClosed()) {
+        LOG.atInfo()
+            .addKeyValue("tenant", runtime.tenant())
+            .addKeyValue("cluster", site)
+            .addKeyValue("namespace", name)
+            .addKeyValue("held", next.held())
+            .log("updating the start guard without Kafka");
+        writes.add(namespaces.write(name, Optional.of(next)));
+      }
+    });
     await(Future.join(writes));
     return Optional.of(runtime.now().plus(RECHECK));
   }

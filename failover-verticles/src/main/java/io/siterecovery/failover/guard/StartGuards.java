@@ -306,15 +306,14 @@ public final class StartGuards implements Capability {
     Instant now = runtime.now();
     return views.sites().stream()
         .filter(other -> !other.equals(site))
-        .allMatch(
-            other ->
-                views.known(other)
-                    || views.isUnreachable(other, now)
-                    || services
-                        .view()
-                        .reachability(other.name())
-                        .filter(r -> r.since().plus(LISTING_TIMEOUT).isBefore(now))
-                        .isPresent());
+        .allMatch(other ->
+            views.known(other)
+                || views.isUnreachable(other, now)
+                || services
+                    .view()
+                    .reachability(other.name())
+                    .filter(r -> r.since().plus(LISTING_TIMEOUT).isBefore(now))
+                    .isPresent());
   }
 
   private Future<?> update(ClusterId site, String namespace, Set<String> boots, boolean isBehind) {
@@ -357,14 +356,12 @@ public final class StartGuards implements Capability {
     Set<String> released = sameBoots.map(StartGuard::boots).orElse(boots);
     return guards
         .alive(namespace, mustBeOff)
-        .compose(
-            alive -> {
-              held.addAll(alive);
-              Optional<StartGuard> next =
-                  Optional.of(new StartGuard(enforced, vms, released, held));
-              services.view().applyHeldVms(site.name(), namespace, held);
-              return next.equals(stored) ? Future.succeededFuture() : write(site, namespace, next);
-            });
+        .compose(alive -> {
+          held.addAll(alive);
+          Optional<StartGuard> next = Optional.of(new StartGuard(enforced, vms, released, held));
+          services.view().applyHeldVms(site.name(), namespace, held);
+          return next.equals(stored) ? Future.succeededFuture() : write(site, namespace, next);
+        });
   }
 
   /**

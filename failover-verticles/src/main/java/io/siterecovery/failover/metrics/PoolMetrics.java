@@ -44,10 +44,9 @@ public final class PoolMetrics {
         .forEach(labels -> meters.remove(Metric.POOL_FREE_RATIO, labels));
     next.keySet().stream()
         .filter(labels -> !before.containsKey(labels))
-        .forEach(
-            labels ->
-                meters.gauge(
-                    Metric.POOL_FREE_RATIO, labels, () -> ratios.getOrDefault(labels, Double.NaN)));
+        .forEach(labels ->
+            meters.gauge(
+                Metric.POOL_FREE_RATIO, labels, () -> ratios.getOrDefault(labels, Double.NaN)));
   }
 
   private Map<Label, String> labels(PoolReading pool, String space) {

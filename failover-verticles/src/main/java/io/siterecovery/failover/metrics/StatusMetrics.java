@@ -32,12 +32,11 @@ public final class StatusMetrics {
     this.meters = meters;
     for (String status : Label.STATUS.words()) {
       Map.of("primary", tenant.primary(), "dr", tenant.dr())
-          .forEach(
-              (role, name) ->
-                  meters.gauge(
-                      Metric.SITE_STATUS,
-                      Map.of(Label.SITE, role, Label.STATUS, status),
-                      () -> sites.getOrDefault(name, "Unknown").equals(status) ? 1 : 0));
+          .forEach((role, name) ->
+              meters.gauge(
+                  Metric.SITE_STATUS,
+                  Map.of(Label.SITE, role, Label.STATUS, status),
+                  () -> sites.getOrDefault(name, "Unknown").equals(status) ? 1 : 0));
     }
   }
 
@@ -56,11 +55,10 @@ public final class StatusMetrics {
     downNodes =
         Optional.ofNullable(status.findings()).stream()
             .flatMap(List::stream)
-            .filter(
-                one ->
-                    one.reason().equals("HostLost")
-                        && one.severity().equals(Finding.CRITICAL)
-                        && one.about() != null)
+            .filter(one ->
+                one.reason().equals("HostLost")
+                    && one.severity().equals(Finding.CRITICAL)
+                    && one.about() != null)
             .collect(
                 Collectors.toMap(
                     one -> Objects.requireNonNull(one.about()).name(), Finding::count));

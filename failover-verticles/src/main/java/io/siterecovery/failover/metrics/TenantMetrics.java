@@ -90,12 +90,11 @@ public final class TenantMetrics {
         Map.of(),
         () -> GroupCounts.unlessUnknown(secondsAtRisk(), sums().riskUnknown()));
     Map.of("primary", tenant.primary(), "dr", tenant.dr())
-        .forEach(
-            (role, cluster) ->
-                meters.gauge(
-                    Metric.CREDENTIAL_REJECTED,
-                    Map.of(Label.SITE, role),
-                    () -> rejecting.contains(cluster) ? 1 : 0));
+        .forEach((role, cluster) ->
+            meters.gauge(
+                Metric.CREDENTIAL_REJECTED,
+                Map.of(Label.SITE, role),
+                () -> rejecting.contains(cluster) ? 1 : 0));
     totals.add(this);
   }
 
@@ -251,13 +250,12 @@ public final class TenantMetrics {
     status
         .path("durations")
         .properties()
-        .forEach(
-            step -> {
-              Map<Label, String> label = Map.of(Label.STEP, step.getKey());
-              double seconds = step.getValue().asDouble();
-              meters.record(Metric.STEP_SECONDS, label, seconds);
-              totals.record(Metric.ALL_STEP_SECONDS, label, seconds);
-            });
+        .forEach(step -> {
+          Map<Label, String> label = Map.of(Label.STEP, step.getKey());
+          double seconds = step.getValue().asDouble();
+          meters.record(Metric.STEP_SECONDS, label, seconds);
+          totals.record(Metric.ALL_STEP_SECONDS, label, seconds);
+        });
   }
 
   private void recordFailure(String type, Instant at) {

@@ -129,13 +129,11 @@ final class CopyCleanup {
             .flatMap(group -> NetworkFeatures.of(group).syncedKinds().stream())
             .collect(Collectors.toSet());
     // Copies of a kind that may not be watched cannot be found.
-    tracked.kinds.removeIf(
-        kind ->
-            !synced.contains(kind)
-                && views.sites().stream()
-                    .anyMatch(
-                        site ->
-                            objects(site, namespace).of(kind).state() == Listing.State.FORBIDDEN));
+    tracked.kinds.removeIf(kind ->
+        !synced.contains(kind)
+            && views.sites().stream()
+                .anyMatch(
+                    site -> objects(site, namespace).of(kind).state() == Listing.State.FORBIDDEN));
     if (!runtime.isActive()
         || !views.isQuorumListed()
         || !views.sites().stream()
@@ -148,20 +146,19 @@ final class CopyCleanup {
     Map<Copy, JsonNode> unused = unused(namespace, groups, tracked.kinds);
     tracked.unusedSince.keySet().retainAll(unused.keySet());
     List<Instant> due = new ArrayList<>();
-    unused.forEach(
-        (copy, object) -> {
-          Instant at =
-              tracked
-                  .unusedSince
-                  .computeIfAbsent(copy, _ -> now)
-                  .plus(MemberRemoval.DELETION_GRACE_PERIOD);
-          if (now.isBefore(at)) {
-            due.add(at);
-          } else {
-            tracked.unusedSince.remove(copy);
-            delete(copy, object);
-          }
-        });
+    unused.forEach((copy, object) -> {
+      Instant at =
+          tracked
+              .unusedSince
+              .computeIfAbsent(copy, _ -> now)
+              .plus(MemberRemoval.DELETION_GRACE_PERIOD);
+      if (now.isBefore(at)) {
+        due.add(at);
+      } else {
+        tracked.unusedSince.remove(copy);
+        delete(copy, object);
+      }
+    });
     if (due.isEmpty()) {
       release(namespace, tracked);
     }
@@ -192,11 +189,9 @@ final class CopyCleanup {
     }
     return SyncDirection.of(group)
         .flatMap(direction -> group.site(direction.from()))
-        .filter(
-            active ->
-                active.members().stream()
-                    .allMatch(
-                        member -> member.vm().filter(vm -> !vm.meta().deleting()).isPresent()))
+        .filter(active ->
+            active.members().stream()
+                .allMatch(member -> member.vm().filter(vm -> !vm.meta().deleting()).isPresent()))
         .isPresent();
   }
 
@@ -216,15 +211,12 @@ final class CopyCleanup {
     Map<Copy, JsonNode> unused = new LinkedHashMap<>();
     views
         .sites()
-        .forEach(
-            site ->
-                users(site, namespace)
-                    .copies()
-                    .besides(included, kinds)
-                    .forEach(
-                        (id, object) ->
-                            unused.put(
-                                new Copy(site, id, object.at("/metadata/uid").asText()), object)));
+        .forEach(site ->
+            users(site, namespace)
+                .copies()
+                .besides(included, kinds)
+                .forEach((id, object) ->
+                    unused.put(new Copy(site, id, object.at("/metadata/uid").asText()), object)));
     return unused;
   }
 

@@ -75,14 +75,13 @@ final class DnsCheck {
   /** Sends the queries in parallel, and omits those that fail. */
   private static Map<Query, List<String>> ask(Resolver resolver, List<Query> queries) {
     Map<Query, Future<Optional<List<String>>>> sent = new LinkedHashMap<>();
-    queries.forEach(
-        query ->
-            sent.put(
-                query,
-                resolver
-                    .resolve(query.name(), query.type())
-                    .map(Optional::of)
-                    .otherwise(Optional.empty())));
+    queries.forEach(query ->
+        sent.put(
+            query,
+            resolver
+                .resolve(query.name(), query.type())
+                .map(Optional::of)
+                .otherwise(Optional.empty())));
     Map<Query, List<String>> answers = new HashMap<>();
     sent.forEach(
         (query, response) -> await(response).ifPresent(found -> answers.put(query, found)));

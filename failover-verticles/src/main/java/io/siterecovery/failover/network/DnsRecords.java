@@ -92,13 +92,12 @@ public final class DnsRecords implements Capability {
     DesiredNames desired =
         views
             .definition(group)
-            .map(
-                definition ->
-                    new DesiredNames(
-                        definition.meta().createdAt(),
-                        NetworkFeatures.of(definition.spec()).dns().stream()
-                            .map(DnsName::name)
-                            .collect(Collectors.toSet())))
+            .map(definition ->
+                new DesiredNames(
+                    definition.meta().createdAt(),
+                    NetworkFeatures.of(definition.spec()).dns().stream()
+                        .map(DnsName::name)
+                        .collect(Collectors.toSet())))
             .filter(asked -> !asked.names().isEmpty())
             .orElse(null);
     DesiredNames before =
@@ -171,13 +170,12 @@ public final class DnsRecords implements Capability {
         Optional.ofNullable(desiredRecords.get(group)).map(DesiredNames::names).orElse(Set.of());
     return desiredRecords.entrySet().stream()
         .filter(other -> !Collections.disjoint(other.getValue().names(), names))
-        .map(
-            other ->
-                new DnsPolicy.Request(
-                    other.getKey(),
-                    other.getValue().createdAt(),
-                    other.getValue().names(),
-                    endpoints.published().getOrDefault(other.getKey(), Set.of())))
+        .map(other ->
+            new DnsPolicy.Request(
+                other.getKey(),
+                other.getValue().createdAt(),
+                other.getValue().names(),
+                endpoints.published().getOrDefault(other.getKey(), Set.of())))
         .toList();
   }
 
@@ -187,10 +185,9 @@ public final class DnsRecords implements Capability {
     ObservedOwnership decidedOn = observed.ownership().orElseThrow();
     if (object.equals(written.get(group))
         || await(services.ownerships().read(group))
-            .filter(
-                now ->
-                    now.uid().equals(decidedOn.uid())
-                        && now.ownership().epoch() == decidedOn.ownership().epoch())
+            .filter(now ->
+                now.uid().equals(decidedOn.uid())
+                    && now.ownership().epoch() == decidedOn.ownership().epoch())
             .isEmpty()) {
       return Optional.empty();
     }
@@ -266,12 +263,11 @@ public final class DnsRecords implements Capability {
             observed
                 .activeSite()
                 .filter(_ -> !names.isEmpty())
-                .map(
-                    site ->
-                        new NetworkObservation.Dns(
-                            site,
-                            observed.ownership().orElseThrow().ownership().epoch(),
-                            names,
-                            result)));
+                .map(site ->
+                    new NetworkObservation.Dns(
+                        site,
+                        observed.ownership().orElseThrow().ownership().epoch(),
+                        names,
+                        result)));
   }
 }

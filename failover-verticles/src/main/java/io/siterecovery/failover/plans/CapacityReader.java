@@ -88,9 +88,8 @@ record CapacityReader(DeploymentServices services, Run run) {
     return stage.namedGroups().stream()
         .map(group -> new GroupId(group.namespace(), group.name()))
         .map(this::fit)
-        .flatMap(
-            group ->
-                (run.isTest() ? group.all(run.target()) : group.starting(run.target())).stream())
+        .flatMap(group ->
+            (run.isTest() ? group.all(run.target()) : group.starting(run.target())).stream())
         .toList();
   }
 }

@@ -67,15 +67,14 @@ final class HookJobs {
         if (hook.step().probe() == null && services.views().known(site)) {
           reads.add(
               consenting(plan, hook.step(), site)
-                  .otherwise(
-                      e -> {
-                        if (e instanceof KubernetesFailure failure
-                            && failure.reason() == Reason.INVALID) {
-                          objections.put(
-                              new HookChecks.At(site, hook.step().name()), failure.message());
-                        }
-                        return JsonNodeFactory.instance.missingNode();
-                      }));
+                  .otherwise(e -> {
+                    if (e instanceof KubernetesFailure failure
+                        && failure.reason() == Reason.INVALID) {
+                      objections.put(
+                          new HookChecks.At(site, hook.step().name()), failure.message());
+                    }
+                    return JsonNodeFactory.instance.missingNode();
+                  }));
         }
       }
     }
@@ -131,31 +130,28 @@ final class HookJobs {
     }
     return cluster(site)
         .get(kind, name.namespace(), name.name())
-        .recover(
-            e ->
-                e instanceof KubernetesFailure failure && failure.reason() == Reason.FORBIDDEN
-                    ? refuse(
-                        "the control plane may not read %s %s on %s. %s"
-                            .formatted(kind.kind(), name, site, OLD_ROLES))
-                    : Future.failedFuture(e))
+        .recover(e ->
+            e instanceof KubernetesFailure failure && failure.reason() == Reason.FORBIDDEN
+                ? refuse(
+                    "the control plane may not read %s %s on %s. %s"
+                        .formatted(kind.kind(), name, site, OLD_ROLES))
+                : Future.failedFuture(e))
         // One message for both cases, so that a plan cannot find out which Secrets exist.
-        .compose(
-            found ->
-                found
-                    .<JsonNode>map(KubernetesJson::tree)
-                    .filter(object -> HookJob.consents(object, tenant.name(), plan))
-                    .map(Future::succeededFuture)
-                    .orElseGet(
-                        () ->
-                            refuse(
-                                "%s has no %s %s that consents to this plan. Have its owner annotate it with %s=%s/%s"
-                                    .formatted(
-                                        site,
-                                        kind.kind(),
-                                        name,
-                                        ApiGroups.HOOK_FOR,
-                                        tenant.name(),
-                                        plan))));
+        .compose(found ->
+            found
+                .<JsonNode>map(KubernetesJson::tree)
+                .filter(object -> HookJob.consents(object, tenant.name(), plan))
+                .map(Future::succeededFuture)
+                .orElseGet(() ->
+                    refuse(
+                        "%s has no %s %s that consents to this plan. Have its owner annotate it with %s=%s/%s"
+                            .formatted(
+                                site,
+                                kind.kind(),
+                                name,
+                                ApiGroups.HOOK_FOR,
+                                tenant.name(),
+                                plan))));
   }
 
   private static <T> Future<T> refuse(String why) {
@@ -169,19 +165,15 @@ final class HookJobs {
         hook.probe() != null
             ? probe(run, start, job)
             : consenting(String.valueOf(run.spec().plan()), hook, start.site())
-                .map(
-                    object ->
-                        Optional.of(
-                            hook.job() != null
-                                ? job.of(object)
-                                : job.webhook(platform(start.site()))));
-    return manifest.compose(
-        made ->
-            made.isEmpty() || !services.runtime().isActive()
-                ? Future.succeededFuture()
-                : cluster(start.site())
-                    .create(ResourceKind.JOB, KubernetesJson.object(made.get()))
-                    .mapEmpty());
+                .map(object ->
+                    Optional.of(
+                        hook.job() != null ? job.of(object) : job.webhook(platform(start.site()))));
+    return manifest.compose(made ->
+        made.isEmpty() || !services.runtime().isActive()
+            ? Future.succeededFuture()
+            : cluster(start.site())
+                .create(ResourceKind.JOB, KubernetesJson.object(made.get()))
+                .mapEmpty());
   }
 
   /** The Job of a probe; empty until its VM, or the VM's copy in a test, has an address. */
@@ -197,13 +189,12 @@ final class HookJobs {
             SiteObjectName.parse(start.job()).namespace(),
             null)
         .map(all -> all.stream().<JsonNode>map(KubernetesJson::tree).toList())
-        .compose(
-            instances ->
-                run.isTest()
-                    ? probeCopy(run, start, job, instances)
-                    : Future.succeededFuture(
-                        address(instances, vm.name())
-                            .map(address -> job.probe(platform(start.site()), address))));
+        .compose(instances ->
+            run.isTest()
+                ? probeCopy(run, start, job, instances)
+                : Future.succeededFuture(
+                    address(instances, vm.name())
+                        .map(address -> job.probe(platform(start.site()), address))));
   }
 
   private Future<Optional<ObjectNode>> probeCopy(
@@ -234,11 +225,10 @@ final class HookJobs {
         granted.image().orElse(HookJob.DEFAULT_IMAGE),
         granted.allowed().stream().map(Object::toString).collect(Collectors.joining(",")),
         services.view().list(site.name(), ResourceKind.NODE, "").values().stream()
-            .anyMatch(
-                fact ->
-                    fact instanceof NodeFact node
-                        && node.labels() != null
-                        && node.labels().containsKey(OPENSHIFT)));
+            .anyMatch(fact ->
+                fact instanceof NodeFact node
+                    && node.labels() != null
+                    && node.labels().containsKey(OPENSHIFT)));
   }
 
   Future<?> stop(RunEffect.StopHook stop) {
@@ -257,18 +247,17 @@ final class HookJobs {
   Map<String, HookState> read(Run run) {
     Map<String, HookState> jobs = new HashMap<>();
     run.runningHooks()
-        .forEach(
-            (job, site) -> {
-              SiteObjectName name = SiteObjectName.parse(job);
-              // An emergency run may name any namespace. Its hook is refused when it
-              // starts.
-              if (!tenant.ownsNamespace(name.namespace())
-                  && !(run.isTest() && name.namespace().equals(run.testNamespace()))) {
-                jobs.put(job, new HookState.Missing());
-              } else if (!RunObserver.isUnreachable(services, site)) {
-                read(cluster(site), name).ifPresent(state -> jobs.put(job, state));
-              }
-            });
+        .forEach((job, site) -> {
+          SiteObjectName name = SiteObjectName.parse(job);
+          // An emergency run may name any namespace. Its hook is refused when it
+          // starts.
+          if (!tenant.ownsNamespace(name.namespace())
+              && !(run.isTest() && name.namespace().equals(run.testNamespace()))) {
+            jobs.put(job, new HookState.Missing());
+          } else if (!RunObserver.isUnreachable(services, site)) {
+            read(cluster(site), name).ifPresent(state -> jobs.put(job, state));
+          }
+        });
     return jobs;
   }
 

@@ -43,12 +43,11 @@ final class PlanNamespaces {
       }
     }
     // One site is enough, since the VMs to suspend usually exist only at the DR site.
-    missing.forEach(
-        (name, sites) -> {
-          if (sites.stream().allMatch(site -> await(site))) {
-            objections.put(name, "exists at neither site");
-          }
-        });
+    missing.forEach((name, sites) -> {
+      if (sites.stream().allMatch(site -> await(site))) {
+        objections.put(name, "exists at neither site");
+      }
+    });
     return objections;
   }
 

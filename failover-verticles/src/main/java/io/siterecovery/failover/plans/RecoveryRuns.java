@@ -97,9 +97,8 @@ public final class RecoveryRuns implements Capability {
     changedRuns.forEach(this::track);
     batch
         .namesIn(decisions)
-        .forEach(
-            name ->
-                decisions.cached(name).flatMap(RecoveryRuns::awaitedRun).ifPresent(queue::enqueue));
+        .forEach(name ->
+            decisions.cached(name).flatMap(RecoveryRuns::awaitedRun).ifPresent(queue::enqueue));
     boolean concernsRuns = batch.everything() || !changedRuns.isEmpty();
     for (Change change : batch.changes()) {
       concernsRuns |=
@@ -242,11 +241,10 @@ public final class RecoveryRuns implements Capability {
     }
     if (runtime.isActive()) {
       outcomes.execute(run, decision.effects());
-      answers.forEach(
-          userDecision ->
-              recordDecision(
-                  userDecision,
-                  Objects.requireNonNull(decision.decisionStatuses().get(userDecision.name()))));
+      answers.forEach(userDecision ->
+          recordDecision(
+              userDecision,
+              Objects.requireNonNull(decision.decisionStatuses().get(userDecision.name()))));
     }
     return run.with(decision.next()).runningHooks().isEmpty()
         ? observer.nextInventory(now).or(() -> Optional.of(now.plus(Run.HEARTBEAT_INTERVAL)))
@@ -294,36 +292,32 @@ public final class RecoveryRuns implements Capability {
       RecoveryRunStatus next,
       Instant now) {
     runs.writeRequestStatus(resource, next);
-    runtime.report(
-        () ->
-            Urgency.TELLS.during(
-                () -> {
-                  reports.changed(run, run.with(next), now);
-                  return next;
-                }));
+    runtime.report(() ->
+        Urgency.TELLS.during(() -> {
+          reports.changed(run, run.with(next), now);
+          return next;
+        }));
   }
 
   private List<UserDecision> decisionsFor(String run) {
     return decisions.cached().stream()
         .filter(decision -> awaitedRun(decision).filter(run::equals).isPresent())
         .sorted(Comparator.comparing(decision -> decision.meta().createdAt()))
-        .map(
-            decision ->
-                new UserDecision(
-                    decision.name(),
-                    decision.meta().uid(),
-                    decision.spec(),
-                    deciders.awaitOf(decision.ref(), decision.fact())))
+        .map(decision ->
+            new UserDecision(
+                decision.name(),
+                decision.meta().uid(),
+                decision.spec(),
+                deciders.awaitOf(decision.ref(), decision.fact())))
         .toList();
   }
 
   private void recordDecision(UserDecision userDecision, RecoveryDecisionStatus status) {
     decisions
         .cached(userDecision.name())
-        .filter(
-            decision ->
-                decision.meta().uid().equals(userDecision.uid())
-                    && !RequestPolicy.hasEnded(decision.fact()))
+        .filter(decision ->
+            decision.meta().uid().equals(userDecision.uid())
+                && !RequestPolicy.hasEnded(decision.fact()))
         .ifPresent(decision -> decisions.writeStatus(decision, status));
   }
 }

@@ -130,22 +130,20 @@ final class RunEffects {
       ResourceStore<S, ?> store, String name, S spec, Map<String, String> annotations) {
     return store
         .create(name, spec, annotations)
-        .recover(
-            e ->
-                !isRefusal(e)
-                    ? Future.failedFuture(e)
-                    // An earlier create may have succeeded without an answer.
-                    : store
-                        .named(name)
-                        .read()
-                        .onSuccess(
-                            found -> {
-                              if (found.isEmpty()) {
-                                reject(name, e);
-                              }
-                              enqueue.run();
-                            })
-                        .mapEmpty());
+        .recover(e ->
+            !isRefusal(e)
+                ? Future.failedFuture(e)
+                // An earlier create may have succeeded without an answer.
+                : store
+                    .named(name)
+                    .read()
+                    .onSuccess(found -> {
+                      if (found.isEmpty()) {
+                        reject(name, e);
+                      }
+                      enqueue.run();
+                    })
+                    .mapEmpty());
   }
 
   /** Returns what could not be done. */
@@ -180,29 +178,28 @@ final class RunEffects {
     services
         .runtime()
         .executor()
-        .execute(
-            () -> {
-              Duration delay = RETRY;
-              try {
-                work.run();
-                delay = Duration.ZERO;
-              } catch (KubernetesFailure failure) {
-                LOG.atDebug()
-                    .addKeyValue("tenant", services.tenant().name())
-                    .addKeyValue("run", run.name())
-                    .addKeyValue("reason", failure.message())
-                    .log("retrying an effect of a recovery run");
-              } finally {
-                services
-                    .runtime()
-                    .executor()
-                    .after(
-                        delay,
-                        () -> {
-                          busy = false;
-                          enqueue.run();
-                        });
-              }
-            });
+        .execute(() -> {
+          Duration delay = RETRY;
+          try {
+            work.run();
+            delay = Duration.ZERO;
+          } catch (KubernetesFailure failure) {
+            LOG.atDebug()
+                .addKeyValue("tenant", services.tenant().name())
+                .addKeyValue("run", run.name())
+                .addKeyValue("reason", failure.message())
+                .log("retrying an effect of a recovery run");
+          } finally {
+            services
+                .runtime()
+                .executor()
+                .after(
+                    delay,
+                    () -> {
+                      busy = false;
+                      enqueue.run();
+                    });
+          }
+        });
   }
 }

@@ -105,11 +105,10 @@ final class RunObserver {
         views
             .ownership(group)
             .map(ObservedOwnership::ownership)
-            .map(
-                ownership ->
-                    ownership.notRecovered().isEmpty()
-                        ? ownership.owner().home().stream().toList()
-                        : views.sites())
+            .map(ownership ->
+                ownership.notRecovered().isEmpty()
+                    ? ownership.owner().home().stream().toList()
+                    : views.sites())
             .map(Set::copyOf)
             .orElse(Set.of());
     return new Inventory.Group(
@@ -158,13 +157,10 @@ final class RunObserver {
     return services
         .view()
         .reachability(site.name())
-        .<Source>map(
-            reach ->
-                views.isUnreachable(site, now)
-                    ? new Source.Unreachable(reach.since())
-                    : views.known(site)
-                        ? new Source.Reachable(reach.since())
-                        : new Source.Unknown())
+        .<Source>map(reach ->
+            views.isUnreachable(site, now)
+                ? new Source.Unreachable(reach.since())
+                : views.known(site) ? new Source.Reachable(reach.since()) : new Source.Unknown())
         .orElseGet(Source.Unknown::new);
   }
 

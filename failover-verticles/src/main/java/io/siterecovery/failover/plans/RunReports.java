@@ -45,20 +45,19 @@ final class RunReports {
     String uid = run.meta().uid();
     run.decisions().stream()
         .skip(before.decisions().size())
-        .forEach(
-            d ->
-                publish(
-                    run,
-                    new RecoveryRunDecided(
-                        run.name(),
-                        uid,
-                        d.step(),
-                        d.attempt(),
-                        d.action().toString(),
-                        now,
-                        d.user(),
-                        d.reason()),
-                    now));
+        .forEach(d ->
+            publish(
+                run,
+                new RecoveryRunDecided(
+                    run.name(),
+                    uid,
+                    d.step(),
+                    d.attempt(),
+                    d.action().toString(),
+                    now,
+                    d.user(),
+                    d.reason()),
+                now));
     Map<String, Step> former =
         before.steps().stream().collect(Collectors.toMap(Step::name, step -> step));
     for (Step step : run.steps()) {
@@ -164,13 +163,12 @@ final class RunReports {
     ports
         .writer()
         .publish(Topics.operations(tenant), key, event, headers)
-        .onFailure(
-            e ->
-                LOG.atWarn()
-                    .addKeyValue("tenant", tenant)
-                    .addKeyValue("run", run.name())
-                    .addKeyValue("reason", String.valueOf(e.getMessage()))
-                    .log("failed to publish recovery run event"));
+        .onFailure(e ->
+            LOG.atWarn()
+                .addKeyValue("tenant", tenant)
+                .addKeyValue("run", run.name())
+                .addKeyValue("reason", String.valueOf(e.getMessage()))
+                .log("failed to publish recovery run event"));
   }
 
   private KubernetesEvents.InvolvedObject involved(Run run) {

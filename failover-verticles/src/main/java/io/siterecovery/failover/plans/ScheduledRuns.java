@@ -95,12 +95,8 @@ public final class ScheduledRuns implements Capability {
     boolean failedOver =
         PlanResolver.resolve(spec, inventory, _ -> false).plan().stages().stream()
             .flatMap(stage -> stage.namedGroups().stream())
-            .flatMap(
-                group ->
-                    services
-                        .views()
-                        .ownership(new GroupId(group.namespace(), group.name()))
-                        .stream())
+            .flatMap(group ->
+                services.views().ownership(new GroupId(group.namespace(), group.name())).stream())
             .anyMatch(observed -> observed.ownership().owner().isAt(dr));
     return failedOver ? services.tenant().primary() : dr.name();
   }

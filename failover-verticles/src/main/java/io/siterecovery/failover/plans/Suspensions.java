@@ -66,16 +66,15 @@ final class Suspensions {
   List<String> suspend(List<String> vms) {
     List<String> problems = new ArrayList<>();
     read(vms)
-        .forEach(
-            vm -> {
-              if (isOffered(vm)) {
-                ObjectNode patch = patch(vm, mark + strategy(vm));
-                setStrategy(patch, vm, HALTED);
-                write(vm, patch, problems);
-              } else if (!annotation(vm).startsWith(mark) && !strategy(vm).equals(HALTED)) {
-                problems.add("VM %s may no longer be suspended".formatted(name(vm)));
-              }
-            });
+        .forEach(vm -> {
+          if (isOffered(vm)) {
+            ObjectNode patch = patch(vm, mark + strategy(vm));
+            setStrategy(patch, vm, HALTED);
+            write(vm, patch, problems);
+          } else if (!annotation(vm).startsWith(mark) && !strategy(vm).equals(HALTED)) {
+            problems.add("VM %s may no longer be suspended".formatted(name(vm)));
+          }
+        });
     return problems;
   }
 
@@ -91,17 +90,16 @@ final class Suspensions {
   private List<String> resume(Stream<JsonNode> vms) {
     List<String> problems = new ArrayList<>();
     vms.filter(vm -> annotation(vm).startsWith(mark))
-        .forEach(
-            vm -> {
-              ObjectNode patch = patch(vm, null);
-              String former = annotation(vm).substring(mark.length());
-              if (strategy(vm).equals(HALTED)
-                  && RESTORABLE.contains(former)
-                  && services.views().memberOf(name(vm).namespace(), name(vm).name()).isEmpty()) {
-                setStrategy(patch, vm, former);
-              }
-              write(vm, patch, problems);
-            });
+        .forEach(vm -> {
+          ObjectNode patch = patch(vm, null);
+          String former = annotation(vm).substring(mark.length());
+          if (strategy(vm).equals(HALTED)
+              && RESTORABLE.contains(former)
+              && services.views().memberOf(name(vm).namespace(), name(vm).name()).isEmpty()) {
+            setStrategy(patch, vm, former);
+          }
+          write(vm, patch, problems);
+        });
     return problems;
   }
 
@@ -143,10 +141,8 @@ final class Suspensions {
     return vms.stream()
         .map(SiteObjectName::parse)
         .filter(vm -> services.tenant().ownsNamespace(vm.namespace()))
-        .flatMap(
-            vm ->
-                await(cluster.get(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name()))
-                    .stream())
+        .flatMap(vm ->
+            await(cluster.get(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name())).stream())
         .map(KubernetesJson::tree);
   }
 
@@ -154,9 +150,8 @@ final class Suspensions {
     return namespaces.stream()
         .distinct()
         .filter(services.tenant()::ownsNamespace)
-        .flatMap(
-            namespace ->
-                await(cluster.list(ResourceKind.VIRTUAL_MACHINE, namespace, selector)).stream())
+        .flatMap(namespace ->
+            await(cluster.list(ResourceKind.VIRTUAL_MACHINE, namespace, selector)).stream())
         .map(KubernetesJson::tree);
   }
 

@@ -54,13 +54,12 @@ final class TestServices {
       Map<String, String> addresses = new TreeMap<>();
       wanted.entrySet().stream()
           .limit(MAX_SERVICES)
-          .forEach(
-              service -> {
-                SiteObjectName name = service.getKey();
-                addresses.put(
-                    name.name() + "." + name.namespace(),
-                    create(run.copyNames(name.namespace()).of(name.name()), service.getValue()));
-              });
+          .forEach(service -> {
+            SiteObjectName name = service.getKey();
+            addresses.put(
+                name.name() + "." + name.namespace(),
+                create(run.copyNames(name.namespace()).of(name.name()), service.getValue()));
+          });
       if (!addresses.isEmpty()) {
         serve(addresses);
       }
@@ -98,10 +97,8 @@ final class TestServices {
           await(
               services.ports().cluster(site.name()).list(ResourceKind.SERVICE, namespace, null))) {
         TestNetwork.service(KubernetesJson.tree(service))
-            .ifPresent(
-                spec ->
-                    specs.put(
-                        new SiteObjectName(namespace, service.getMetadata().getName()), spec));
+            .ifPresent(spec ->
+                specs.put(new SiteObjectName(namespace, service.getMetadata().getName()), spec));
       }
     }
     return specs;

@@ -104,16 +104,12 @@ public final class StoragePools implements Capability {
     return services.views().sites().stream()
         .flatMap(site -> services.view().drbdOf(site.name()).stream())
         // A disk that has failed in a full pool is Diskless, but no client.
-        .filter(
-            report ->
-                report.state().volumes().stream()
-                    .anyMatch(
-                        volume ->
-                            !volume.disk().is(DiskState.DISKLESS)
-                                || Boolean.FALSE.equals(volume.client())))
-        .map(
-            report ->
-                new Replica(report.cluster(), report.state().node(), report.state().resource()))
+        .filter(report ->
+            report.state().volumes().stream()
+                .anyMatch(volume ->
+                    !volume.disk().is(DiskState.DISKLESS) || Boolean.FALSE.equals(volume.client())))
+        .map(report ->
+            new Replica(report.cluster(), report.state().node(), report.state().resource()))
         .collect(Collectors.toSet());
   }
 }

@@ -111,14 +111,12 @@ final class ChosenNodes {
         .map(VirtualMachineFact::definition)
         .filter(_ -> observer.runs(here.name(), request))
         .map(definition -> views.demand(here, vm, definition))
-        .map(
-            demand ->
-                demand.among(replicas.size() == 1 ? Set.copyOf(replicas) : Set.of(), Map.of()))
+        .map(demand ->
+            demand.among(replicas.size() == 1 ? Set.copyOf(replicas) : Set.of(), Map.of()))
         .flatMap(demand -> StartCheck.onRestart(views.nodes(here), demand))
-        .map(
-            obstacle ->
-                "the VM is not restarted yet, because it could not start again on %s: %s. The request continues once this is fixed"
-                    .formatted(here, obstacle.detail()));
+        .map(obstacle ->
+            "the VM is not restarted yet, because it could not start again on %s: %s. The request continues once this is fixed"
+                .formatted(here, obstacle.detail()));
   }
 
   private Set<String> accepted(String cluster, Demand demand) {
@@ -156,23 +154,21 @@ final class ChosenNodes {
     for (ObservedRequest other : new RequestList(ports, view).cached()) {
       chosen(cluster, other).stream().findFirst().ifPresent(node -> nodes.put(vmOf(other), node));
     }
-    reserved.forEach(
-        (reservation, node) -> {
-          if (reservation.cluster().equals(cluster)) {
-            nodes.putIfAbsent(reservation.vm(), node);
-          }
-        });
+    reserved.forEach((reservation, node) -> {
+      if (reservation.cluster().equals(cluster)) {
+        nodes.putIfAbsent(reservation.vm(), node);
+      }
+    });
     SiteObjectName name = new SiteObjectName(own.namespace(), own.name());
     nodes.remove(name);
     List<Neighbor> neighbors =
         nodes.entrySet().stream()
-            .map(
-                other ->
-                    new Neighbor(
-                        other.getValue(),
-                        amounts(cluster, other.getKey()),
-                        between(name, other.getKey(), rules, PodAffinity::apartFrom),
-                        between(name, other.getKey(), rules, PodAffinity::near)))
+            .map(other ->
+                new Neighbor(
+                    other.getValue(),
+                    amounts(cluster, other.getKey()),
+                    between(name, other.getKey(), rules, PodAffinity::apartFrom),
+                    between(name, other.getKey(), rules, PodAffinity::near)))
             .toList();
     return new ReplicaSiting(own.qualifiedName(), own.requests(), hosts(cluster), neighbors);
   }
@@ -213,14 +209,13 @@ final class ChosenNodes {
     Map<SiteObjectName, String> nodes = new HashMap<>();
     for (String namespace : view.namespaces(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
       view.list(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace)
-          .forEach(
-              (name, fact) -> {
-                if (fact instanceof VirtualMachineInstanceFact vmi && !vmi.isFinal()) {
-                  Optional.ofNullable(vmi.node())
-                      .filter(node -> !node.isEmpty())
-                      .ifPresent(node -> nodes.put(new SiteObjectName(namespace, name), node));
-                }
-              });
+          .forEach((name, fact) -> {
+            if (fact instanceof VirtualMachineInstanceFact vmi && !vmi.isFinal()) {
+              Optional.ofNullable(vmi.node())
+                  .filter(node -> !node.isEmpty())
+                  .ifPresent(node -> nodes.put(new SiteObjectName(namespace, name), node));
+            }
+          });
     }
     return nodes;
   }
@@ -228,16 +223,15 @@ final class ChosenNodes {
   private Map<String, Host> hosts(String cluster) {
     Map<String, Host> hosts = new HashMap<>();
     view.list(cluster, ResourceKind.NODE, "")
-        .forEach(
-            (name, fact) -> {
-              if (fact instanceof NodeFact node) {
-                hosts.put(
-                    name,
-                    new Host(
-                        Objects.requireNonNullElse(node.labels(), Map.of()),
-                        Objects.requireNonNullElse(node.allocatable(), Map.of())));
-              }
-            });
+        .forEach((name, fact) -> {
+          if (fact instanceof NodeFact node) {
+            hosts.put(
+                name,
+                new Host(
+                    Objects.requireNonNullElse(node.labels(), Map.of()),
+                    Objects.requireNonNullElse(node.allocatable(), Map.of())));
+          }
+        });
     return hosts;
   }
 
@@ -249,16 +243,15 @@ final class ChosenNodes {
 
   private Optional<VirtualMachineDefinition> definition(SiteObjectName vm) {
     return views.sites().stream()
-        .flatMap(
-            site ->
-                view
-                    .get(
-                        VirtualMachineFact.class,
-                        site.name(),
-                        ResourceKind.VIRTUAL_MACHINE,
-                        vm.namespace(),
-                        vm.name())
-                    .stream())
+        .flatMap(site ->
+            view
+                .get(
+                    VirtualMachineFact.class,
+                    site.name(),
+                    ResourceKind.VIRTUAL_MACHINE,
+                    vm.namespace(),
+                    vm.name())
+                .stream())
         .flatMap(fact -> Stream.ofNullable(fact.definition()))
         .findFirst();
   }

@@ -82,12 +82,11 @@ final class EligibilityFacts {
     return all.stream()
         .filter(request::yieldsTo)
         .findFirst()
-        .map(
-            other ->
-                (other.deleting()
-                        ? "ProtectionRequest %s of VM %s is still being deleted; this request continues once it is gone"
-                        : "ProtectionRequest %s already protects VM %s; delete one of the two requests")
-                    .formatted(other.name(), request.spec().vmName()))
+        .map(other ->
+            (other.deleting()
+                    ? "ProtectionRequest %s of VM %s is still being deleted; this request continues once it is gone"
+                    : "ProtectionRequest %s already protects VM %s; delete one of the two requests")
+                .formatted(other.name(), request.spec().vmName()))
         .or(() -> PreflightGate.refusal(view, tenant).filter(_ -> !observer.hasVolumes(request)))
         .or(() -> wrongSite(request))
         .or(() -> takenDisk(request, all))
@@ -119,26 +118,17 @@ final class EligibilityFacts {
             .orElse(List.of());
     return all.stream()
         .filter(other -> other.spec().vmNamespace().equals(request.spec().vmNamespace()))
-        .filter(
-            other ->
-                !other.spec().vmName().equals(request.spec().vmName())
-                    && observer.hasVolumes(other))
-        .flatMap(
-            other ->
-                ProtectionObserver.disks(other).stream()
-                    .flatMap(
-                        disk ->
-                            Stream.concat(
-                                Stream.of(disk.volume()), Stream.ofNullable(disk.frontend())))
-                    .filter(claims::contains)
-                    .map(
-                        claim ->
-                            "a PVC named %s is already replicated for VM %s; give VM %s another PVC, or delete ProtectionRequest %s if that VM no longer needs it"
-                                .formatted(
-                                    claim,
-                                    other.spec().vmName(),
-                                    request.spec().vmName(),
-                                    other.name())))
+        .filter(other ->
+            !other.spec().vmName().equals(request.spec().vmName()) && observer.hasVolumes(other))
+        .flatMap(other ->
+            ProtectionObserver.disks(other).stream()
+                .flatMap(disk ->
+                    Stream.concat(Stream.of(disk.volume()), Stream.ofNullable(disk.frontend())))
+                .filter(claims::contains)
+                .map(claim ->
+                    "a PVC named %s is already replicated for VM %s; give VM %s another PVC, or delete ProtectionRequest %s if that VM no longer needs it"
+                        .formatted(
+                            claim, other.spec().vmName(), request.spec().vmName(), other.name())))
         .findFirst();
   }
 
@@ -150,12 +140,11 @@ final class EligibilityFacts {
     Optional<JsonNode> vm =
         source
             .filter(_ -> ours)
-            .flatMap(
-                s ->
-                    await(
-                        ports
-                            .cluster(s)
-                            .get(ResourceKind.VIRTUAL_MACHINE, namespace, request.spec().vmName())))
+            .flatMap(s ->
+                await(
+                    ports
+                        .cluster(s)
+                        .get(ResourceKind.VIRTUAL_MACHINE, namespace, request.spec().vmName())))
             .map(KubernetesJson::tree);
     Map<String, Eligibility.Pvc> claims = new LinkedHashMap<>();
     if (vm.isPresent()) {
@@ -185,17 +174,16 @@ final class EligibilityFacts {
     KubernetesApi api = ports.cluster(cluster);
     return await(api.get(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, name))
         .map(KubernetesJson::tree)
-        .map(
-            pvc ->
-                new Eligibility.Pvc(
-                    pvc.path("metadata").has("deletionTimestamp")
-                        ? Eligibility.Pvc.TERMINATING
-                        : pvc.at("/status/phase").asText("Pending"),
-                    pvc.at("/spec/storageClassName").asText(null),
-                    pvc.at("/spec/volumeMode").asText("Filesystem"),
-                    bytes(pvc),
-                    view.stateDisks(cluster, namespace, request.spec().vmName()).contains(name),
-                    otherUser(cluster, request, name)));
+        .map(pvc ->
+            new Eligibility.Pvc(
+                pvc.path("metadata").has("deletionTimestamp")
+                    ? Eligibility.Pvc.TERMINATING
+                    : pvc.at("/status/phase").asText("Pending"),
+                pvc.at("/spec/storageClassName").asText(null),
+                pvc.at("/spec/volumeMode").asText("Filesystem"),
+                bytes(pvc),
+                view.stateDisks(cluster, namespace, request.spec().vmName()).contains(name),
+                otherUser(cluster, request, name)));
   }
 
   private static long bytes(JsonNode pvc) {
@@ -210,15 +198,14 @@ final class EligibilityFacts {
     String namespace = request.spec().vmNamespace();
     return view.users(cluster, namespace, pvc).stream()
         .filter(vm -> !vm.equals(request.spec().vmName()))
-        .filter(
-            vm ->
-                view.get(
-                        VirtualMachineInstanceFact.class,
-                        cluster,
-                        ResourceKind.VIRTUAL_MACHINE_INSTANCE,
-                        namespace,
-                        vm)
-                    .isPresent())
+        .filter(vm ->
+            view.get(
+                    VirtualMachineInstanceFact.class,
+                    cluster,
+                    ResourceKind.VIRTUAL_MACHINE_INSTANCE,
+                    namespace,
+                    vm)
+                .isPresent())
         .findFirst();
   }
 
@@ -229,10 +216,9 @@ final class EligibilityFacts {
         .map(vm -> vm.meta().annotations().get(ApiGroups.CLAIM))
         .flatMap(FencingToken::parse)
         .filter(token -> hasLeft(request, token))
-        .map(
-            token ->
-                "waiting for protection group %s to release the VM, for which both sites must be reachable"
-                    .formatted(token.group()));
+        .map(token ->
+            "waiting for protection group %s to release the VM, for which both sites must be reachable"
+                .formatted(token.group()));
   }
 
   private boolean hasLeft(ObservedRequest request, FencingToken token) {
@@ -243,9 +229,8 @@ final class EligibilityFacts {
     return vm.map(v -> v.at("/metadata/annotations").path(ApiGroups.CLAIM).asText())
         .flatMap(FencingToken::parse)
         .filter(token -> !hasLeft(request, token))
-        .map(
-            token ->
-                "VM %s belongs to protection group %s, so its disks cannot be replaced; remove it from the group first"
-                    .formatted(request.spec().vmName(), token.group()));
+        .map(token ->
+            "VM %s belongs to protection group %s, so its disks cannot be replaced; remove it from the group first"
+                .formatted(request.spec().vmName(), token.group()));
   }
 }

@@ -75,12 +75,11 @@ final class PeerSecrets {
         shared = Optional.of(value);
       }
       String value = shared.orElseGet(PeerSecrets::generate);
-      missing.forEach(
-          (cluster, owner) ->
-              await(
-                  ports
-                      .cluster(cluster)
-                      .create(ResourceKind.SECRET, secret(namespace, volume, owner, value))));
+      missing.forEach((cluster, owner) ->
+          await(
+              ports
+                  .cluster(cluster)
+                  .create(ResourceKind.SECRET, secret(namespace, volume, owner, value))));
       return Optional.empty();
     } catch (KubernetesFailure failure) {
       return switch (failure.reason()) {

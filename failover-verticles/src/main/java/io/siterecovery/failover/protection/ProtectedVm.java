@@ -126,12 +126,11 @@ record ProtectedVm(JsonNode object, VirtualMachineFact fact, boolean isUp) {
     if (!templates.isEmpty()) {
       // KubeVirt refuses a template that no disk refers to. The DataVolume object stays.
       ArrayNode used = JsonNodeFactory.instance.arrayNode();
-      templates.forEach(
-          template -> {
-            if (!claims.containsKey(template.at("/metadata/name").asText())) {
-              used.add(template);
-            }
-          });
+      templates.forEach(template -> {
+        if (!claims.containsKey(template.at("/metadata/name").asText())) {
+          used.add(template);
+        }
+      });
       patch.withObject("/spec").set("dataVolumeTemplates", used);
     }
     return patch;

@@ -82,12 +82,11 @@ final class ProtectionObserver {
 
   List<Volume> volumes(ObservedRequest request) {
     return disks(request).stream()
-        .map(
-            disk ->
-                new Volume(
-                    disk,
-                    replica(here(request), request, disk),
-                    replica(there(request), request, disk)))
+        .map(disk ->
+            new Volume(
+                disk,
+                replica(here(request), request, disk),
+                replica(there(request), request, disk)))
         .toList();
   }
 
@@ -104,10 +103,9 @@ final class ProtectionObserver {
           volume.filter(v -> isSettled(v.fact(), status)).isPresent(),
           volume.map(v -> v.meta().resourceVersion()).orElse(""),
           volume
-              .map(
-                  v ->
-                      new OperatorPvcs(view, cluster, request.spec().vmNamespace())
-                          .terminating(v.fact()))
+              .map(v ->
+                  new OperatorPvcs(view, cluster, request.spec().vmNamespace())
+                      .terminating(v.fact()))
               .orElse(List.of()));
     } catch (MalformedResource unreadable) {
       return new Replica(
@@ -257,10 +255,8 @@ final class ProtectionObserver {
                     ResourceKind.VIRTUAL_MACHINE,
                     request.spec().vmNamespace(),
                     request.spec().vmName()))
-        .map(
-            vm ->
-                new ProtectedVm(
-                    KubernetesJson.tree(vm), ResponseFacts.power(vm), runs(here, request)));
+        .map(vm ->
+            new ProtectedVm(KubernetesJson.tree(vm), ResponseFacts.power(vm), runs(here, request)));
   }
 
   Machine machine(ObservedRequest request, List<Volume> volumes, ProtectedVm vm) {

@@ -31,9 +31,8 @@ record RequestList(Ports ports, TenantView view) {
     return await(
             ports.quorum().list(ResourceKind.PROTECTION_REQUEST, ports.tenant().namespace(), null))
         .stream()
-        .map(
-            object ->
-                store().typed(object.getMetadata().getName(), ResponseFacts.customResource(object)))
+        .map(object ->
+            store().typed(object.getMetadata().getName(), ResponseFacts.customResource(object)))
         .flatMap(object -> read(object).stream())
         .toList();
   }

@@ -57,10 +57,8 @@ final class VolumeWrites {
       }
       Optional<String> refusal =
           create(observer.here(request), request, disk, plan.here().on(nodes.here()))
-              .or(
-                  () ->
-                      create(
-                          observer.there(request), request, disk, plan.there().on(nodes.there())));
+              .or(() ->
+                  create(observer.there(request), request, disk, plan.there().on(nodes.there())));
       if (refusal.isPresent()) {
         return refusal;
       }
@@ -212,10 +210,9 @@ final class VolumeWrites {
 
   void delete(TypedResource<DrbdVolumeSpec, DrbdVolumeStatus> volume) {
     ResourceHandle object = store.handle(volume.ref());
-    unlessUnreachable(
-        () ->
-            await(
-                object.unlessGone(
-                    object.delete(volume.meta().uid(), DeletionReason.PROTECTION_REMOVED))));
+    unlessUnreachable(() ->
+        await(
+            object.unlessGone(
+                object.delete(volume.meta().uid(), DeletionReason.PROTECTION_REMOVED))));
   }
 }

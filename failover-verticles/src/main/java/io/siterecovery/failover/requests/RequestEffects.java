@@ -58,11 +58,10 @@ public final class RequestEffects {
       case Step.DeleteTwin(var alias, var at, var uid) ->
           handle(alias)
               .read()
-              .compose(
-                  found ->
-                      found.isPresent()
-                          ? Future.succeededFuture()
-                          : delete(at, uid, DeletionReason.ALIAS_DELETED));
+              .compose(found ->
+                  found.isPresent()
+                      ? Future.succeededFuture()
+                      : delete(at, uid, DeletionReason.ALIAS_DELETED));
     };
   }
 

@@ -139,12 +139,11 @@ public final class Requests implements Capability {
   }
 
   private void enqueueAliased(FactKey key) {
-    ALIASES.forEach(
-        (alias, kind) -> {
-          if (key.kind().equals(alias.qualified()) || key.kind().equals(kind.qualified())) {
-            onChange(new ObjectRef(key.cluster(), kind, key.namespace(), key.name()));
-          }
-        });
+    ALIASES.forEach((alias, kind) -> {
+      if (key.kind().equals(alias.qualified()) || key.kind().equals(kind.qualified())) {
+        onChange(new ObjectRef(key.cluster(), kind, key.namespace(), key.name()));
+      }
+    });
   }
 
   private Optional<Instant> reconcile(String name, Cluster cluster) {

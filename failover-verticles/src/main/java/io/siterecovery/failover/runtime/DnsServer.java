@@ -26,20 +26,18 @@ record DnsServer(Vertx vertx, InetSocketAddress address) implements Resolver {
     // The client throws if a prefix makes the name invalid.
     Future<List<String>> response =
         Future.succeededFuture()
-            .compose(
-                _ ->
-                    switch (type) {
-                      case "A" -> client.resolveA(name);
-                      case "AAAA" -> client.resolveAAAA(name);
-                      case "TXT" -> client.resolveTXT(name);
-                      default -> client.resolveCNAME(name);
-                    });
+            .compose(_ ->
+                switch (type) {
+                  case "A" -> client.resolveA(name);
+                  case "AAAA" -> client.resolveAAAA(name);
+                  case "TXT" -> client.resolveTXT(name);
+                  default -> client.resolveCNAME(name);
+                });
     return response
-        .recover(
-            failure ->
-                failure instanceof DnsException dns && dns.code() == DnsResponseCode.NXDOMAIN
-                    ? Future.succeededFuture(List.of())
-                    : Future.failedFuture(failure))
+        .recover(failure ->
+            failure instanceof DnsException dns && dns.code() == DnsResponseCode.NXDOMAIN
+                ? Future.succeededFuture(List.of())
+                : Future.failedFuture(failure))
         .onComplete(_ -> client.close());
   }
 }

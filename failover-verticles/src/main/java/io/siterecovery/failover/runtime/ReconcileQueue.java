@@ -90,14 +90,13 @@ public final class ReconcileQueue<K> {
   public void retainOnly(Set<K> keys) {
     queue
         .entrySet()
-        .removeIf(
-            e -> {
-              if (keys.contains(e.getKey())) {
-                return false;
-              }
-              e.getValue().close();
-              return true;
-            });
+        .removeIf(e -> {
+          if (keys.contains(e.getKey())) {
+            return false;
+          }
+          e.getValue().close();
+          return true;
+        });
   }
 
   /** Stops all loops. Steps that still run cannot create new ones. */

@@ -69,9 +69,8 @@ public final class ForcedSyncs implements Capability {
       Set<String> lacking = new HashSet<>();
       new LinstorDefinitions(route)
           .properties(open)
-          .forEach(
-              (resource, properties) ->
-                  (LinstorProperties.forcesSync(properties) ? forced : lacking).add(resource));
+          .forEach((resource, properties) ->
+              (LinstorProperties.forcesSync(properties) ? forced : lacking).add(resource));
       services.view().applyUnforcedSyncs(lacking);
       hasFailed = false;
     } catch (KubernetesFailure | LinstorRefusal failure) {

@@ -122,11 +122,10 @@ public final class RestoredReplicas implements Capability {
             .toList();
     List<Placement> missing =
         RestoredDisks.missing(pending, state, sites)
-            .orElseThrow(
-                () ->
-                    new LinstorRefusal(
-                        "LINSTOR no longer has one of the storage pools %s. Bring a node with a pool of that name online at its site"
-                            .formatted(Placement.format(pending))));
+            .orElseThrow(() ->
+                new LinstorRefusal(
+                    "LINSTOR no longer has one of the storage pools %s. Bring a node with a pool of that name online at its site"
+                        .formatted(Placement.format(pending))));
     List<Placement> online =
         missing.stream().filter(where -> state.online().contains(where.node())).toList();
     for (Placement where : online) {
@@ -159,10 +158,9 @@ public final class RestoredReplicas implements Capability {
     if (before != null) {
       services.view().siteWarning(before.site(), before.text(), false);
     }
-    now.ifPresent(
-        warning -> {
-          warnings.put(group, warning);
-          services.view().siteWarning(warning.site(), warning.text(), true);
-        });
+    now.ifPresent(warning -> {
+      warnings.put(group, warning);
+      services.view().siteWarning(warning.site(), warning.text(), true);
+    });
   }
 }

@@ -190,12 +190,10 @@ public final class ScheduledSnapshots implements Capability {
                 store.delete(group, one, reason);
                 return Optional.empty();
               })
-          .ifPresent(
-              why -> {
-                rest(group);
-                obstacles.putIfAbsent(
-                    one.vm(), "%s cannot be deleted: %s".formatted(one.name(), why));
-              });
+          .ifPresent(why -> {
+            rest(group);
+            obstacles.putIfAbsent(one.vm(), "%s cannot be deleted: %s".formatted(one.name(), why));
+          });
     }
   }
 
@@ -295,10 +293,9 @@ public final class ScheduledSnapshots implements Capability {
   private List<Machine> testedCopies(GroupId group) {
     return services.store(TypedKind.TEST_FAILOVER).cachedEverywhere().stream()
         // An object in one namespace must not speak for a group in another.
-        .filter(
-            test ->
-                test.ref().cluster().equals(FactKey.QUORUM)
-                    || test.ref().namespace().equals(group.namespace()))
+        .filter(test ->
+            test.ref().cluster().equals(FactKey.QUORUM)
+                || test.ref().namespace().equals(group.namespace()))
         .flatMap(test -> test.readableStatus().stream())
         .filter(status -> group.toString().equals(status.group()) && status.removedAt() == null)
         .flatMap(status -> Stream.ofNullable(status.virtualMachines()).flatMap(List::stream))

@@ -115,11 +115,10 @@ final class SnapshotInventories {
             .map(Snapshot::uid)
             .collect(Collectors.toSet()),
         observed.replication().reports().stream()
-            .flatMap(
-                report ->
-                    report.state().peers().stream()
-                        .map(Peer::name)
-                        .map(peer -> report.state().resource() + "/" + peer))
+            .flatMap(report ->
+                report.state().peers().stream()
+                    .map(Peer::name)
+                    .map(peer -> report.state().resource() + "/" + peer))
             .collect(Collectors.toSet()),
         observed.replication().ready());
   }
@@ -136,11 +135,9 @@ final class SnapshotInventories {
     Map<GroupVolume, List<DiskSnapshot>> disks = new HashMap<>();
     found
         .restorable()
-        .forEach(
-            (disk, own) ->
-                disks.put(
-                    disk,
-                    own.stream().map(one -> new DiskSnapshot(one.at(), one.nodes())).toList()));
+        .forEach((disk, own) ->
+            disks.put(
+                disk, own.stream().map(one -> new DiskSnapshot(one.at(), one.nodes())).toList()));
     Map<Unfinished, Instant> before =
         observed.snapshots().inventory().map(SnapshotInventory::unfinished).orElse(Map.of());
     Map<Unfinished, Instant> unfinished =
@@ -155,10 +152,9 @@ final class SnapshotInventories {
   private void warn(GroupId group, Optional<Warning> now) {
     Optional.ofNullable(warnings.remove(group))
         .ifPresent(before -> view.siteWarning(before.site(), before.text(), false));
-    now.ifPresent(
-        warning -> {
-          warnings.put(group, warning);
-          view.siteWarning(warning.site(), warning.text(), true);
-        });
+    now.ifPresent(warning -> {
+      warnings.put(group, warning);
+      view.siteWarning(warning.site(), warning.text(), true);
+    });
   }
 }

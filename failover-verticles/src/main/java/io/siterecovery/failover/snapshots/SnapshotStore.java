@@ -168,11 +168,8 @@ final class SnapshotStore {
                 snapshot.name(),
                 snapshot.uid(),
                 reason)
-            .recover(
-                e ->
-                    ResponseFacts.isNotFound(e)
-                        ? Future.succeededFuture()
-                        : Future.failedFuture(e)));
+            .recover(e ->
+                ResponseFacts.isNotFound(e) ? Future.succeededFuture() : Future.failedFuture(e)));
     update(group, all -> all.without(snapshot));
   }
 

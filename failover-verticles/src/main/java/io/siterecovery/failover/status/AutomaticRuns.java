@@ -148,9 +148,8 @@ final class AutomaticRuns {
 
   private List<Run> runs() {
     return runs.cached().stream()
-        .filter(
-            run ->
-                !RequestPolicy.hasEnded(run.fact()) || run.name().startsWith(AutomaticRun.PREFIX))
+        .filter(run ->
+            !RequestPolicy.hasEnded(run.fact()) || run.name().startsWith(AutomaticRun.PREFIX))
         .map(Runs::of)
         .toList();
   }

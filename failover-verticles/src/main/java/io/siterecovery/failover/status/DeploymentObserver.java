@@ -45,14 +45,12 @@ record DeploymentObserver(
     List<ReportedGroup> groups =
         views.groups().stream()
             .sorted(Comparator.comparing(GroupId::toString))
-            .flatMap(
-                id ->
-                    views
-                        .currentObject(id)
-                        .map(
-                            object ->
-                                new ReportedGroup(id, object.status(), object.spec().rpoSeconds()))
-                        .stream())
+            .flatMap(id ->
+                views
+                    .currentObject(id)
+                    .map(object ->
+                        new ReportedGroup(id, object.status(), object.spec().rpoSeconds()))
+                    .stream())
             .toList();
     Map<String, RecoveryPlanStatus> plans = new TreeMap<>();
     objects(TypedKind.RECOVERY_PLAN).forEach(plan -> plans.put(plan.name(), plan.status()));
@@ -111,11 +109,9 @@ record DeploymentObserver(
         .filter(DeploymentObserver::isOpen)
         .map(Runs::of)
         .filter(run -> !run.isDryRun())
-        .filter(
-            run ->
-                !run.isTest()
-                    && (!run.isSiteRecovery()
-                        || Boolean.TRUE.equals(run.status().needsConfirmation())))
+        .filter(run ->
+            !run.isTest()
+                && (!run.isSiteRecovery() || Boolean.TRUE.equals(run.status().needsConfirmation())))
         .map(run -> new OpenRun(run.name(), run.spec().plan(), run.status()))
         .toList();
   }

@@ -101,24 +101,21 @@ public final class FenceCheck implements Capability {
   private Optional<String> namespace(ClusterId site) {
     GroupViews views = services.views();
     return services.view().namespaces(site.name(), ResourceKind.CONFIG_MAP).stream()
-        .filter(
-            name ->
-                services
-                    .view()
-                    .list(site.name(), ResourceKind.CONFIG_MAP, name)
-                    .containsKey(ApiGroups.FENCE))
+        .filter(name ->
+            services
+                .view()
+                .list(site.name(), ResourceKind.CONFIG_MAP, name)
+                .containsKey(ApiGroups.FENCE))
         .min(Comparator.naturalOrder())
-        .or(
-            () ->
-                views.groups().stream()
-                    .filter(
-                        group ->
-                            views
-                                .ownership(group)
-                                .filter(o -> o.ownership().owner().isAt(site))
-                                .isPresent())
-                    .map(GroupId::namespace)
-                    .min(Comparator.naturalOrder()));
+        .or(() ->
+            views.groups().stream()
+                .filter(group ->
+                    views
+                        .ownership(group)
+                        .filter(o -> o.ownership().owner().isAt(site))
+                        .isPresent())
+                .map(GroupId::namespace)
+                .min(Comparator.naturalOrder()));
   }
 
   /** Empty if the cluster refuses a request for a reason of its own. */

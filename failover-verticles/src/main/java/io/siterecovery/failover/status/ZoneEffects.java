@@ -102,13 +102,12 @@ public final class ZoneEffects {
     ports
         .writer()
         .publish(Topics.operations(tenant), key, record, headers)
-        .onFailure(
-            e ->
-                LOG.atWarn()
-                    .addKeyValue("tenant", tenant)
-                    .addKeyValue("key", key)
-                    .addKeyValue("reason", String.valueOf(e.getMessage()))
-                    .log("failed to publish a status change"));
+        .onFailure(e ->
+            LOG.atWarn()
+                .addKeyValue("tenant", tenant)
+                .addKeyValue("key", key)
+                .addKeyValue("reason", String.valueOf(e.getMessage()))
+                .log("failed to publish a status change"));
   }
 
   /**

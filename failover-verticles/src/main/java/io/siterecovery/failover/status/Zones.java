@@ -208,10 +208,9 @@ public final class Zones implements Capability {
     Map<ClusterId, Optional<Diagnosis>> diagnoses = new LinkedHashMap<>(views.diagnoses(now));
     for (ClusterId site : views.sites()) {
       view.siteWarnings(site)
-          .forEach(
-              warning ->
-                  diagnoses.computeIfPresent(
-                      site, (_, known) -> known.map(one -> one.withWarning(warning))));
+          .forEach(warning ->
+              diagnoses.computeIfPresent(
+                  site, (_, known) -> known.map(one -> one.withWarning(warning))));
     }
     Optional<Instant> later = deferUnconfirmed(diagnoses, now);
     boolean due = dirty || !diagnoses.equals(last);
@@ -287,10 +286,9 @@ public final class Zones implements Capability {
             .risking(
                 usage
                     .atRisk()
-                    .map(
-                        risk ->
-                            RiskRecord.with(
-                                before.dataAtRisk(), risk.bytes(), usage.isRiskUnknown(), now))
+                    .map(risk ->
+                        RiskRecord.with(
+                            before.dataAtRisk(), risk.bytes(), usage.isRiskUnknown(), now))
                     .orElse(before.dataAtRisk()));
     next =
         ZoneReport.withNamespaceRelease(

@@ -63,15 +63,14 @@ record EarlierDisks(TestContext test, LinstorApi linstor, KubernetesApi site, Se
         new GroupPoint(
             at,
             vms.stream()
-                .map(
-                    vm ->
-                        VmHistory.of(
-                            vm.name(),
-                            scope(vm.name(), objects),
-                            disks.stream()
-                                .filter(disk -> disk.vm().equals(vm.name()))
-                                .map(disk -> history(disk, found))
-                                .toList()))
+                .map(vm ->
+                    VmHistory.of(
+                        vm.name(),
+                        scope(vm.name(), objects),
+                        disks.stream()
+                            .filter(disk -> disk.vm().equals(vm.name()))
+                            .map(disk -> history(disk, found))
+                            .toList()))
                 .toList());
     EarlierCopies copies = new EarlierCopies(point, namespace, site.name(), nodes, state);
     point.refusal().or(() -> copies.refusal(space)).ifPresent(faults::add);

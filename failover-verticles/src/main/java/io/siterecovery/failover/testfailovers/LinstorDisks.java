@@ -90,10 +90,9 @@ final class LinstorDisks implements TestDisks {
         .map(reported -> reported.state().node())
         .filter(node -> !reporting.contains(node))
         .findFirst()
-        .map(
-            node ->
-                "%s is in use on %s, but the node agent there is not reporting"
-                    .formatted(resource, node));
+        .map(node ->
+            "%s is in use on %s, but the node agent there is not reporting"
+                .formatted(resource, node));
   }
 
   /** The disks of the group as they are defined on the test's cluster. */

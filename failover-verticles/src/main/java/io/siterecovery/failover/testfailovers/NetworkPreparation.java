@@ -119,14 +119,11 @@ record NetworkPreparation(DeploymentServices services, TestIsolation settings) {
   /** The tests of a run are prepared one at a time, and the first chooses the node for all. */
   private Optional<OneNode> nodeOfRun(TestContext test) {
     return test.shared().map(Shared::runUid).stream()
-        .flatMap(
-            run ->
-                services.store(TypedKind.TEST_FAILOVER).cached().stream()
-                    .filter(
-                        other ->
-                            other.specMatches(
-                                spec ->
-                                    spec.shared() != null && spec.shared().runUid().equals(run))))
+        .flatMap(run ->
+            services.store(TypedKind.TEST_FAILOVER).cached().stream()
+                .filter(other ->
+                    other.specMatches(
+                        spec -> spec.shared() != null && spec.shared().runUid().equals(run))))
         .flatMap(other -> other.readableStatus().map(TestFailoverStatus::networks).stream())
         .flatMap(networks -> Stream.ofNullable(networks.node()))
         .findFirst()

@@ -149,9 +149,8 @@ final class OperatorDisks implements TestDisks {
           objects(test, cluster), together.get(), test.group().namespace(), test.snapshot(), vms);
     } else {
       SnapshotObjects snapshots = snapshots(test, cluster);
-      ordered.forEach(
-          (copy, source) ->
-              snapshots.take(copy, source.backing().pvc(), source.snapshotClass().name()));
+      ordered.forEach((copy, source) ->
+          snapshots.take(copy, source.backing().pvc(), source.snapshotClass().name()));
     }
     then.run();
   }
@@ -232,13 +231,12 @@ final class OperatorDisks implements TestDisks {
     Map<String, JsonNode> taken = new HashMap<>();
     pvcs(test, cluster)
         .replicas()
-        .forEach(
-            (pvc, replica) -> {
-              JsonNode snapshot = bySource.get(replica.backingPVC());
-              if (snapshot != null) {
-                taken.put(pvc, snapshot);
-              }
-            });
+        .forEach((pvc, replica) -> {
+          JsonNode snapshot = bySource.get(replica.backingPVC());
+          if (snapshot != null) {
+            taken.put(pvc, snapshot);
+          }
+        });
     return taken;
   }
 

@@ -112,22 +112,21 @@ final class SnapshotRequest {
     state = new Request.UnderWay();
     linstor
         .takeSnapshots(Objects.requireNonNull(status.snapshot()), nodes)
-        .onComplete(
-            response -> {
-              respondedAt = clock.get();
-              if (response.succeeded() && !interrupted) {
-                state = new Request.Answered();
-                check(linstor, status, then);
-              } else {
-                state =
-                    new Request.Failed(
-                        interrupted
-                            ? "writes had to be resumed before the" + " snapshots completed"
-                            : String.valueOf(response.cause().getMessage()));
-                resume(linstor, status);
-              }
-              then.run();
-            });
+        .onComplete(response -> {
+          respondedAt = clock.get();
+          if (response.succeeded() && !interrupted) {
+            state = new Request.Answered();
+            check(linstor, status, then);
+          } else {
+            state =
+                new Request.Failed(
+                    interrupted
+                        ? "writes had to be resumed before the" + " snapshots completed"
+                        : String.valueOf(response.cause().getMessage()));
+            resume(linstor, status);
+          }
+          then.run();
+        });
   }
 
   /**
@@ -139,17 +138,15 @@ final class SnapshotRequest {
     Future<List<Snapshot>> snapshots = linstor.snapshotsAsync(resources(status));
     Future.all(online, snapshots)
         .map(_ -> faults(status, online.result(), snapshots.result()))
-        .otherwise(
-            failure ->
-                List.of("could not verify that the snapshot is complete: " + failure.getMessage()))
-        .onSuccess(
-            faults -> {
-              state =
-                  faults.isEmpty()
-                      ? new Request.Succeeded()
-                      : new Request.Failed(String.join("; ", new TreeSet<>(faults)));
-              then.run();
-            });
+        .otherwise(failure ->
+            List.of("could not verify that the snapshot is complete: " + failure.getMessage()))
+        .onSuccess(faults -> {
+          state =
+              faults.isEmpty()
+                  ? new Request.Succeeded()
+                  : new Request.Failed(String.join("; ", new TreeSet<>(faults)));
+          then.run();
+        });
   }
 
   private static List<String> faults(
@@ -158,12 +155,11 @@ final class SnapshotRequest {
     for (Disk disk : disks(status)) {
       boolean taken =
           snapshots.stream()
-              .anyMatch(
-                  s ->
-                      s.name().equals(status.snapshot())
-                          && s.resource().equals(disk.resource())
-                          && s.nodes().contains(disk.node())
-                          && s.isRestorable());
+              .anyMatch(s ->
+                  s.name().equals(status.snapshot())
+                      && s.resource().equals(disk.resource())
+                      && s.nodes().contains(disk.node())
+                      && s.isRestorable());
       if (!online.contains(disk.node())) {
         faults.add("node " + disk.node() + " went offline during the snapshot");
       } else if (!taken) {
@@ -182,13 +178,12 @@ final class SnapshotRequest {
       queryInFlight = true;
       linstor
           .snapshotsAsync(resources)
-          .onComplete(
-              response -> {
-                queryInFlight = false;
-                mayBeRunning =
-                    response.failed()
-                        || response.result().stream().anyMatch(s -> isInProgress(s, status));
-              });
+          .onComplete(response -> {
+            queryInFlight = false;
+            mayBeRunning =
+                response.failed()
+                    || response.result().stream().anyMatch(s -> isInProgress(s, status));
+          });
     }
   }
 

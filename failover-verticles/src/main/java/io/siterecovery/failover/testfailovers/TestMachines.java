@@ -77,10 +77,8 @@ final class TestMachines {
     }
     Map<String, Guest> byOriginal = new HashMap<>();
     machines(test.status())
-        .forEach(
-            vm ->
-                byOriginal.put(
-                    vm.name(), guests.getOrDefault(test.names().of(vm.name()), Guest.NONE)));
+        .forEach(vm ->
+            byOriginal.put(vm.name(), guests.getOrDefault(test.names().of(vm.name()), Guest.NONE)));
     return byOriginal;
   }
 
@@ -120,10 +118,9 @@ final class TestMachines {
       List<Machine> machines,
       Map<String, Set<String>> waiting) {
     return TestEvaluation.overdue(machines, waiting, test.now().minus(START_TIMEOUT))
-        .map(
-            vm ->
-                "VM %s is running but not ready, and other VMs are waiting for it%s"
-                    .formatted(vm, TestProbes.addressHint(test, cluster, vm)))
+        .map(vm ->
+            "VM %s is running but not ready, and other VMs are waiting for it%s"
+                .formatted(vm, TestProbes.addressHint(test, cluster, vm)))
         .orElse("starting the test VMs");
   }
 

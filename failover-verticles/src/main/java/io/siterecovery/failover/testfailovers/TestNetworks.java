@@ -54,13 +54,12 @@ record TestNetworks(TestIsolation settings) {
     try {
       template(test, networks)
           .definitions(networks)
-          .forEach(
-              (name, config) -> {
-                ObjectNode definition =
-                    objects.object(ResourceKind.NETWORK_ATTACHMENT, test.namespace(), name);
-                definition.putObject("spec").put("config", config);
-                objects.create(ResourceKind.NETWORK_ATTACHMENT, definition);
-              });
+          .forEach((name, config) -> {
+            ObjectNode definition =
+                objects.object(ResourceKind.NETWORK_ATTACHMENT, test.namespace(), name);
+            definition.putObject("spec").put("config", config);
+            objects.create(ResourceKind.NETWORK_ATTACHMENT, definition);
+          });
       Optional<TestFailoverStatus> altered = altered(test, cluster);
       if (altered.isEmpty()) {
         objects.createJob(job, NetworkCheck.job(networks, settings, objects.readNamespace()));

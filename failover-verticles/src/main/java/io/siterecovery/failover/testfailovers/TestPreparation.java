@@ -60,12 +60,11 @@ final class TestPreparation {
         .map(o -> o.ownership().owner())
         .filter(Owner.At.class::isInstance)
         .flatMap(Owner::home)
-        .flatMap(
-            home ->
-                observed.sites().stream()
-                    .map(Site::cluster)
-                    .filter(cluster -> !cluster.equals(home))
-                    .findFirst());
+        .flatMap(home ->
+            observed.sites().stream()
+                .map(Site::cluster)
+                .filter(cluster -> !cluster.equals(home))
+                .findFirst());
   }
 
   /** Why the test must be rejected, based on checks that need no API call. */
@@ -144,10 +143,8 @@ final class TestPreparation {
     return standby.members().stream()
         .filter(member -> member.vm().isEmpty())
         .findFirst()
-        .map(
-            vm ->
-                "waiting for VM %s to be synced to %s"
-                    .formatted(vm.name(), standby.cluster().name()));
+        .map(vm ->
+            "waiting for VM %s to be synced to %s".formatted(vm.name(), standby.cluster().name()));
   }
 
   Result prepare(TestContext test) {

@@ -164,13 +164,12 @@ final class TestProgress {
     ports
         .writer()
         .publish(Topics.operations(ports.tenant().name()), group.toString(), record, headers)
-        .onFailure(
-            e ->
-                LOG.atWarn()
-                    .addKeyValue("tenant", ports.tenant().name())
-                    .addKeyValue("test", test.id())
-                    .addKeyValue("reason", String.valueOf(e.getMessage()))
-                    .log("failed to publish test report"));
+        .onFailure(e ->
+            LOG.atWarn()
+                .addKeyValue("tenant", ports.tenant().name())
+                .addKeyValue("test", test.id())
+                .addKeyValue("reason", String.valueOf(e.getMessage()))
+                .log("failed to publish test report"));
   }
 
   private void log(TestContext test, TestFailoverStatus next) {

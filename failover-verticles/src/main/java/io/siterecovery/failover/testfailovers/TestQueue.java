@@ -85,10 +85,9 @@ final class TestQueue {
     boolean hasNamespace =
         status.cluster() != null
             && status.removedAt() == null
-            && resource.specMatches(
-                spec ->
-                    test.namespace().equals(spec.testNamespace())
-                        && !(other.isOnQuorum() && isOfSameRun(test, spec)));
+            && resource.specMatches(spec ->
+                test.namespace().equals(spec.testNamespace())
+                    && !(other.isOnQuorum() && isOfSameRun(test, spec)));
     return hasNamespace
         ? Optional.of(
             "waiting for namespace %s, which is in use by %s".formatted(test.namespace(), named))

@@ -77,26 +77,23 @@ final class Deployment {
     return zones()
         .filter(zone -> zone.meta().deleting())
         .flatMap(zone -> zone.status().path("conditions").valueStream())
-        .anyMatch(
-            condition ->
-                condition.path("type").asText().equals("Removable")
-                    && condition.path("status").asText().equals("True"));
+        .anyMatch(condition ->
+            condition.path("type").asText().equals("Removable")
+                && condition.path("status").asText().equals("True"));
   }
 
   private DeploymentRestrictions cordonRestrictions() {
     Optional<String> cordoned =
         zones()
-            .flatMap(
-                zone ->
-                    Optional.ofNullable(zone.meta().annotations().get(ApiGroups.CORDONED)).stream())
+            .flatMap(zone ->
+                Optional.ofNullable(zone.meta().annotations().get(ApiGroups.CORDONED)).stream())
             .findFirst()
-            .map(
-                why ->
-                    "the deployment "
-                        + tenant.name()
-                        + " is cordoned ("
-                        + UserText.line(why)
-                        + "); an emergency failover is still possible");
+            .map(why ->
+                "the deployment "
+                    + tenant.name()
+                    + " is cordoned ("
+                    + UserText.line(why)
+                    + "); an emergency failover is still possible");
     return cordoned.isEmpty()
         ? DeploymentRestrictions.NONE
         : new DeploymentRestrictions(cordoned, cordoned);

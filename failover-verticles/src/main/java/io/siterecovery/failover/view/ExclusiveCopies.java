@@ -94,11 +94,10 @@ final class ExclusiveCopies {
       disk.pv()
           .filter(pv -> pv.meta().annotations().containsKey(ApiGroups.RECLAIM_POLICY))
           .filter(pv -> !known.contains(String.valueOf(pv.volumeHandle())))
-          .flatMap(
-              pv ->
-                  disk.pvc()
-                      .map(PersistentVolumeClaimFact::volumeName)
-                      .map(name -> volume(name, pv.meta())))
+          .flatMap(pv ->
+              disk.pvc()
+                  .map(PersistentVolumeClaimFact::volumeName)
+                  .map(name -> volume(name, pv.meta())))
           .ifPresent(retained::add);
     }
     return List.copyOf(retained);

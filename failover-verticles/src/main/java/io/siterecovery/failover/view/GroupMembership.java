@@ -190,13 +190,12 @@ final class GroupMembership {
     }
     Optional<Instant> since = register.definition(group).map(d -> d.meta().createdAt());
     return others.stream()
-        .filter(
-            other ->
-                register
-                    .definition(other)
-                    .filter(d -> since.map(d.meta().createdAt()::isBefore).orElse(true))
-                    .filter(d -> GroupRegister.names(d.spec()).contains(vm))
-                    .isPresent())
+        .filter(other ->
+            register
+                .definition(other)
+                .filter(d -> since.map(d.meta().createdAt()::isBefore).orElse(true))
+                .filter(d -> GroupRegister.names(d.spec()).contains(vm))
+                .isPresent())
         .map(GroupId::toString)
         .findFirst();
   }

@@ -150,14 +150,13 @@ final class GroupObserver {
 
     ExcessMembers surplus = held ? newcomers.surplus(group, named) : ExcessMembers.NONE;
     Optional<Definition> definition =
-        written.map(
-            d ->
-                new Definition(
-                    d.at(),
-                    d.meta(),
-                    surplus.without(d.spec()),
-                    register.origin(d),
-                    register.labels(group, d)));
+        written.map(d ->
+            new Definition(
+                d.at(),
+                d.meta(),
+                surplus.without(d.spec()),
+                register.origin(d),
+                register.labels(group, d)));
     List<String> present = surplus.without(named);
     List<Site> listed = clusters.stream().map(c -> site(c, group, present)).toList();
     PendingMembers pending =
@@ -258,11 +257,10 @@ final class GroupObserver {
         .flatMap(last -> last.observed().site(cluster))
         .map(Site::members)
         .filter(known -> known.stream().map(Member::name).toList().equals(names))
-        .orElseGet(
-            () -> {
-              Set<String> all = new LinkedHashSet<>(names);
-              return names.stream().map(name -> members.of(cluster, group, name, all)).toList();
-            });
+        .orElseGet(() -> {
+          Set<String> all = new LinkedHashSet<>(names);
+          return names.stream().map(name -> members.of(cluster, group, name, all)).toList();
+        });
   }
 
   private Site site(ClusterId cluster, GroupId group, List<String> names) {

@@ -89,15 +89,14 @@ final class GroupRegister {
     quorumFacts(ResourceKind.PROTECTION_GROUP)
         .forEach((name, _) -> quorumGroup(name).ifPresent(groups::add));
     quorumFacts(ResourceKind.GROUP_OWNERSHIP)
-        .forEach(
-            (name, fact) -> {
-              if (fact instanceof CustomResourceFact own) {
-                Owned owned = parsed.of(own, GroupRegister::owned);
-                if (counts(owned.observed(), owned.group())) {
-                  groups.add(owned.group());
-                }
-              }
-            });
+        .forEach((name, fact) -> {
+          if (fact instanceof CustomResourceFact own) {
+            Owned owned = parsed.of(own, GroupRegister::owned);
+            if (counts(owned.observed(), owned.group())) {
+              groups.add(owned.group());
+            }
+          }
+        });
     return groups;
   }
 
@@ -171,16 +170,15 @@ final class GroupRegister {
   Optional<Operation> operation(Ownership.Lock lock) {
     return quorumFact(ResourceKind.FAILOVER, lock.failover())
         .filter(f -> f.meta().uid().equals(lock.uid()))
-        .map(
-            f -> {
-              FailoverStatus stored = parsed.of(f, GroupRegister::readStatus);
+        .map(f -> {
+          FailoverStatus stored = parsed.of(f, GroupRegister::readStatus);
 
-              String type = f.spec().path("failoverType").asText();
-              return new Operation(
-                  lock.uid(),
-                  FailoverStep.parse(stored.step()),
-                  type.equals("emergency") || goesOnWithoutSource(stored));
-            });
+          String type = f.spec().path("failoverType").asText();
+          return new Operation(
+              lock.uid(),
+              FailoverStep.parse(stored.step()),
+              type.equals("emergency") || goesOnWithoutSource(stored));
+        });
   }
 
   /** The lost site has tainted the target's nodes, as in an emergency. */
@@ -295,12 +293,11 @@ final class GroupRegister {
   Optional<List<String>> named(GroupId group, Optional<Definition> definition) {
     return definition
         .map(Definition::spec)
-        .or(
-            () ->
-                sites.stream()
-                    .flatMap(site -> siteCopy(site, group).stream())
-                    .map(Copy::spec)
-                    .findFirst())
+        .or(() ->
+            sites.stream()
+                .flatMap(site -> siteCopy(site, group).stream())
+                .map(Copy::spec)
+                .findFirst())
         .map(GroupRegister::names);
   }
 

@@ -307,9 +307,8 @@ public final class GroupViews {
   public Optional<Ownership.Lock> lockOfEnded(GroupId group) {
     return ownership(group)
         .flatMap(observed -> observed.ownership().lock())
-        .filter(
-            lock ->
-                operation(lock).filter(failover -> !RequestPolicy.hasEnded(failover)).isEmpty());
+        .filter(lock ->
+            operation(lock).filter(failover -> !RequestPolicy.hasEnded(failover)).isEmpty());
   }
 
   /** The Failover in {@code dr-<d>} that has the lock. */
@@ -353,9 +352,8 @@ public final class GroupViews {
   public Optional<Copy> currentObject(GroupId group) {
     record Stored(ClusterId site, Copy object) {}
     return sites().stream()
-        .flatMap(
-            site ->
-                register.storedObject(site, group).map(object -> new Stored(site, object)).stream())
+        .flatMap(site ->
+            register.storedObject(site, group).map(object -> new Stored(site, object)).stream())
         .max(
             Comparator.comparing((Stored one) -> known(one.site()))
                 .thenComparing(

@@ -29,15 +29,13 @@ public record LastCopies(TenantView view, GroupViews views) {
           List.of(ResourceKind.VIRTUAL_MACHINE, ResourceKind.PERSISTENT_VOLUME_CLAIM)) {
         for (String namespace : view.namespaces(site.name(), kind)) {
           view.list(site.name(), kind, namespace)
-              .forEach(
-                  (name, fact) -> {
-                    if (!existsElsewhere(site, kind, namespace, name)
-                        && isUnusedCopy(site, namespace, name, fact)) {
-                      found.add(
-                          new LastCopy(
-                              site.name(), new Finding.Subject(kind.kind(), namespace, name)));
-                    }
-                  });
+              .forEach((name, fact) -> {
+                if (!existsElsewhere(site, kind, namespace, name)
+                    && isUnusedCopy(site, namespace, name, fact)) {
+                  found.add(
+                      new LastCopy(site.name(), new Finding.Subject(kind.kind(), namespace, name)));
+                }
+              });
         }
       }
     }

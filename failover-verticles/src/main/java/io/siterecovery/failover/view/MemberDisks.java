@@ -108,10 +108,9 @@ final class MemberDisks {
         sharedWith(cluster, namespace, claim, volume, members),
         sites.stream()
             .filter(site -> !site.equals(cluster))
-            .anyMatch(
-                site ->
-                    view.list(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace)
-                        .containsKey(claim)),
+            .anyMatch(site ->
+                view.list(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace)
+                    .containsKey(claim)),
         pv.filter(PersistentVolumeFact::replicatedByOperator)
             .map(_ -> new OperatorPvcs(view, cluster, namespace).terminatingBelow(claim))
             .orElse(List.of()));
@@ -181,10 +180,9 @@ final class MemberDisks {
     return discs == null
         ? Set.of()
         : discs.stream()
-            .filter(
-                claim ->
-                    ReplicaPlacement.isLocal(
-                        of(cluster, namespace, claim, List.of()), sites, view::drbd))
+            .filter(claim ->
+                ReplicaPlacement.isLocal(
+                    of(cluster, namespace, claim, List.of()), sites, view::drbd))
             .collect(Collectors.toSet());
   }
 
@@ -215,37 +213,32 @@ final class MemberDisks {
     Map<Instant, List<String>> byAge = new HashMap<>();
     for (String name : view.volumesFor(cluster, namespace, claim)) {
       volume(cluster, name)
-          .ifPresent(
-              volume ->
-                  byAge
-                      .computeIfAbsent(volume.meta().createdAt(), _ -> new ArrayList<>())
-                      .add(name));
+          .ifPresent(volume ->
+              byAge.computeIfAbsent(volume.meta().createdAt(), _ -> new ArrayList<>()).add(name));
     }
     return byAge.keySet().stream()
         .max(Comparator.naturalOrder())
         .map(byAge::get)
         .filter(youngest -> youngest.size() == 1)
         .map(List::getFirst)
-        .filter(
-            volume ->
-                pvcsElsewhere(cluster, namespace, claim)
-                    .anyMatch(other -> volume.equals(other.volumeName())));
+        .filter(volume ->
+            pvcsElsewhere(cluster, namespace, claim)
+                .anyMatch(other -> volume.equals(other.volumeName())));
   }
 
   private Stream<PersistentVolumeClaimFact> pvcsElsewhere(
       String cluster, String namespace, String claim) {
     return sites.stream()
         .filter(site -> !site.equals(cluster))
-        .flatMap(
-            site ->
-                view
-                    .get(
-                        PersistentVolumeClaimFact.class,
-                        site,
-                        ResourceKind.PERSISTENT_VOLUME_CLAIM,
-                        namespace,
-                        claim)
-                    .stream());
+        .flatMap(site ->
+            view
+                .get(
+                    PersistentVolumeClaimFact.class,
+                    site,
+                    ResourceKind.PERSISTENT_VOLUME_CLAIM,
+                    namespace,
+                    claim)
+                .stream());
   }
 
   /**
@@ -264,15 +257,13 @@ final class MemberDisks {
             .filter(vm -> counts(cluster, namespace, vm))
             .findFirst()
             .map(vm -> "is also used by VM " + vm + inGroup(namespace, vm));
-    return user.or(
-        () ->
-            volume
-                .flatMap(v -> view.neighbour(cluster, v, namespace, members))
-                .map(
-                    other ->
-                        "shares its DRBD resource with "
-                            + other
-                            + ", so they can only fail over together"));
+    return user.or(() ->
+        volume
+            .flatMap(v -> view.neighbour(cluster, v, namespace, members))
+            .map(other ->
+                "shares its DRBD resource with "
+                    + other
+                    + ", so they can only fail over together"));
   }
 
   /**

@@ -41,9 +41,8 @@ final class MemberRemovalViews {
       Map<String, Set<String>> vms = new HashMap<>();
       fence
           .claims()
-          .forEach(
-              (vm, claim) ->
-                  vms.computeIfAbsent(FactIndex.owner(claim), _ -> new TreeSet<>()).add(vm));
+          .forEach((vm, claim) ->
+              vms.computeIfAbsent(FactIndex.owner(claim), _ -> new TreeSet<>()).add(vm));
       return new Fenced(fence, vms);
     }
   }
@@ -86,12 +85,11 @@ final class MemberRemovalViews {
         observed,
         goneSince,
         left.stream()
-            .map(
-                vm ->
-                    leavers.of(
-                        members.of(active.get(), group, vm, left),
-                        members.of(other.get(), group, vm, left),
-                        new Direction(active.get(), other.get())))
+            .map(vm ->
+                leavers.of(
+                    members.of(active.get(), group, vm, left),
+                    members.of(other.get(), group, vm, left),
+                    new Direction(active.get(), other.get())))
             .toList(),
         fencedAndGone(observed, other.get(), named),
         leaving,
@@ -103,13 +101,12 @@ final class MemberRemovalViews {
     List<LeftoverFence> found = new ArrayList<>();
     for (ClusterId site : sites) {
       view.get(FenceFact.class, site.name(), ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
-          .ifPresent(
-              fence ->
-                  vms.apply(fence).stream()
-                      .filter(fence.claims()::containsKey)
-                      .filter(isInNoGroup)
-                      .sorted()
-                      .forEach(vm -> leftover(site, namespace, fence, vm).ifPresent(found::add)));
+          .ifPresent(fence ->
+              vms.apply(fence).stream()
+                  .filter(fence.claims()::containsKey)
+                  .filter(isInNoGroup)
+                  .sorted()
+                  .forEach(vm -> leftover(site, namespace, fence, vm).ifPresent(found::add)));
     }
     return found;
   }
@@ -122,17 +119,16 @@ final class MemberRemovalViews {
         .map(parsed -> GroupId.ofOwnership(parsed.group()))
         .filter(group -> group.namespace().equals(namespace))
         .filter(group -> register.owner(group).equals(FactIndex.owner(token)))
-        .map(
-            group ->
-                new LeftoverFence(
-                    group,
-                    register.ownership(group).map(ObservedOwnership::ownership),
-                    register.definition(group).isPresent(),
-                    site,
-                    fence,
-                    members.of(site, group, vm, List.of(vm)),
-                    other,
-                    members.of(other, group, vm, List.of(vm))));
+        .map(group ->
+            new LeftoverFence(
+                group,
+                register.ownership(group).map(ObservedOwnership::ownership),
+                register.definition(group).isPresent(),
+                site,
+                fence,
+                members.of(site, group, vm, List.of(vm)),
+                other,
+                members.of(other, group, vm, List.of(vm))));
   }
 
   private Set<String> neverRecovered(

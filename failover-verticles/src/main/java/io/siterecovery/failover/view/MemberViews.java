@@ -71,11 +71,10 @@ final class MemberViews {
     Optional<SwappedDisks> swapped = SwappedDisks.of(vm, instance);
     Stream<String> claims =
         vm.or(() -> namesake(cluster, namespace, name)).stream()
-            .flatMap(
-                v ->
-                    Stream.concat(
-                        swapped.map(disks -> disks.in(v.claims())).orElse(v.claims()).stream(),
-                        view.stateDisks(cluster.name(), namespace, name).stream()));
+            .flatMap(v ->
+                Stream.concat(
+                    swapped.map(disks -> disks.in(v.claims())).orElse(v.claims()).stream(),
+                    view.stateDisks(cluster.name(), namespace, name).stream()));
     return new Member(
         name,
         vm,
@@ -153,12 +152,11 @@ final class MemberViews {
   Nodes nodes(ClusterId cluster) {
     Map<String, NodeFact> nodes = new HashMap<>();
     view.list(cluster.name(), ResourceKind.NODE, "")
-        .forEach(
-            (name, fact) -> {
-              if (fact instanceof NodeFact node) {
-                nodes.put(name, node);
-              }
-            });
+        .forEach((name, fact) -> {
+          if (fact instanceof NodeFact node) {
+            nodes.put(name, node);
+          }
+        });
     return new Nodes(nodes, passedTaints);
   }
 
@@ -193,21 +191,20 @@ final class MemberViews {
     }
     Map<String, Set<String>> taken = new HashMap<>();
     view.list(cluster.name(), ResourceKind.VIRTUAL_MACHINE_INSTANCE, vm.namespace())
-        .forEach(
-            (other, fact) -> {
-              if (fact instanceof VirtualMachineInstanceFact guest
-                  && !other.equals(vm.name())
-                  && !guest.isFinal()
-                  && guest.node() != null) {
-                String node = guest.node();
-                definition(cluster, vm.namespace(), other)
-                    .map(VirtualMachineFact::definition)
-                    .map(VirtualMachineDefinition::host)
-                    .map(HostNeeds::apart)
-                    .orElse(List.of())
-                    .forEach(rule -> taken.computeIfAbsent(rule, _ -> new HashSet<>()).add(node));
-              }
-            });
+        .forEach((other, fact) -> {
+          if (fact instanceof VirtualMachineInstanceFact guest
+              && !other.equals(vm.name())
+              && !guest.isFinal()
+              && guest.node() != null) {
+            String node = guest.node();
+            definition(cluster, vm.namespace(), other)
+                .map(VirtualMachineFact::definition)
+                .map(VirtualMachineDefinition::host)
+                .map(HostNeeds::apart)
+                .orElse(List.of())
+                .forEach(rule -> taken.computeIfAbsent(rule, _ -> new HashSet<>()).add(node));
+          }
+        });
     return taken;
   }
 
@@ -237,16 +234,15 @@ final class MemberViews {
   private List<String> networkDevices(ClusterId cluster, VirtualMachineDefinition vm) {
     return vm.needs().stream()
         .filter(need -> need.kind().equals(ResourceKind.NETWORK_ATTACHMENT.qualified()))
-        .flatMap(
-            network ->
-                view
-                    .get(
-                        ConfigurationFact.class,
-                        cluster.name(),
-                        ResourceKind.NETWORK_ATTACHMENT,
-                        network.namespace(),
-                        network.name())
-                    .stream())
+        .flatMap(network ->
+            view
+                .get(
+                    ConfigurationFact.class,
+                    cluster.name(),
+                    ResourceKind.NETWORK_ATTACHMENT,
+                    network.namespace(),
+                    network.name())
+                .stream())
         .map(network -> network.meta().annotations().get(ConfigurationFact.NETWORK_DEVICE))
         .filter(Objects::nonNull)
         .toList();

@@ -28,19 +28,18 @@ record NodeUsers(TenantView view, String deployment) {
     for (String namespace : view.namespaces(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE)) {
       Map<String, ClusterFact> instances =
           view.list(cluster, ResourceKind.VIRTUAL_MACHINE_INSTANCE, namespace);
-      instances.forEach(
-          (name, fact) -> {
-            if (fact instanceof VirtualMachineInstanceFact vmi
-                && !vmi.isFinal()
-                && vmi.node() != null
-                && nodes.contains(vmi.node())) {
-              found.add(
-                  new Instance(
-                      Optional.of(vmi.node()),
-                      fencingToken(cluster, namespace, name),
-                      Optional.empty()));
-            }
-          });
+      instances.forEach((name, fact) -> {
+        if (fact instanceof VirtualMachineInstanceFact vmi
+            && !vmi.isFinal()
+            && vmi.node() != null
+            && nodes.contains(vmi.node())) {
+          found.add(
+              new Instance(
+                  Optional.of(vmi.node()),
+                  fencingToken(cluster, namespace, name),
+                  Optional.empty()));
+        }
+      });
     }
     return TaintSafety.affectedGroups(deployment, group, nodes, found, Set.of(), _ -> false);
   }

@@ -32,12 +32,11 @@ final class PlanStages {
     if (!current.equals(plans)) {
       plans = new TreeMap<>(current);
       Map<GroupId, PlanStage> found = new HashMap<>();
-      plans.forEach(
-          (name, fact) -> {
-            if (fact instanceof CustomResourceFact plan) {
-              collect(name, plan.status().at("/siteRecovery/stages"), found);
-            }
-          });
+      plans.forEach((name, fact) -> {
+        if (fact instanceof CustomResourceFact plan) {
+          collect(name, plan.status().at("/siteRecovery/stages"), found);
+        }
+      });
       stages = Map.copyOf(found);
     }
     return stages;

@@ -18,10 +18,9 @@ public final class PreflightGate {
   public static Optional<String> refusal(TenantView view, Tenant tenant) {
     return UnlistedNamespaces.zone(view, tenant)
         .filter(zone -> zone.status().path("phase").asText().equals("Observing"))
-        .map(
-            _ ->
-                "the deployment %s has not passed its preflight; run pgctl deployment preflight %s"
-                    .formatted(tenant.name(), tenant.name()));
+        .map(_ ->
+            "the deployment %s has not passed its preflight; run pgctl deployment preflight %s"
+                .formatted(tenant.name(), tenant.name()));
   }
 
   /**
@@ -31,12 +30,11 @@ public final class PreflightGate {
   static Optional<DeploymentRestrictions> ofGroup(
       TenantView view, Tenant tenant, GroupId group, List<Site> sites) {
     Optional<String> why = refusal(view, tenant);
-    return why.filter(
-            _ ->
-                sites.stream()
-                    .flatMap(site -> site.members().stream())
-                    .flatMap(member -> member.fencingToken().stream())
-                    .noneMatch(FencingToken.of(tenant.name(), group, 0, 0)::sameGroup))
+    return why.filter(_ ->
+            sites.stream()
+                .flatMap(site -> site.members().stream())
+                .flatMap(member -> member.fencingToken().stream())
+                .noneMatch(FencingToken.of(tenant.name(), group, 0, 0)::sameGroup))
         .map(_ -> new DeploymentRestrictions(why, why));
   }
 

@@ -62,9 +62,8 @@ public record PvcBinding(TenantView view, String namespace, String pvcName) {
 
   private Optional<PersistentVolumeFact> volume(String cluster, PersistentVolumeClaimFact pvc) {
     return Optional.ofNullable(pvc.volumeName())
-        .flatMap(
-            name ->
-                view.get(
-                    PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name));
+        .flatMap(name ->
+            view.get(
+                PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name));
   }
 }

@@ -45,10 +45,9 @@ record ReplacedDisks(TenantView view, String namespace) {
             .filter(pv -> pv.phase().equals("Released") && !pv.meta().deleting())
             .map(PersistentVolumeFact::volumeHandle)
             .map(VolumeHandle::of)
-            .ifPresent(
-                handle ->
-                    found.putIfAbsent(
-                        handle, new ReplacedDisk(vm.name(), disk.claim(), name, cluster)));
+            .ifPresent(handle ->
+                found.putIfAbsent(
+                    handle, new ReplacedDisk(vm.name(), disk.claim(), name, cluster)));
       }
     }
     found.remove(VolumeHandle.of(current));

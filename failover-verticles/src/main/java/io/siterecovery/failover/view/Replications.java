@@ -90,27 +90,23 @@ final class Replications {
     List<String> inDoubt =
         replication
             .hosts()
-            .filter(
-                host ->
-                    sites.stream()
-                        .anyMatch(site -> site.known() && site.cluster().equals(host.cluster())))
-            .filter(
-                host ->
-                    replication.reports().stream()
-                        .anyMatch(report -> hasOutlived(report, host.heartbeat())))
+            .filter(host ->
+                sites.stream()
+                    .anyMatch(site -> site.known() && site.cluster().equals(host.cluster())))
+            .filter(host ->
+                replication.reports().stream()
+                    .anyMatch(report -> hasOutlived(report, host.heartbeat())))
             .map(Host::node)
             .toList();
     return inDoubt.isEmpty()
         ? List.of()
         : sites.stream()
             .flatMap(site -> view.drbdOf(site.cluster().name()).stream())
-            .filter(
-                routed ->
-                    routed.state().peers().stream()
-                        .anyMatch(
-                            peer ->
-                                inDoubt.contains(peer.name())
-                                    && peer.connection().is(ConnectionState.CONNECTED)))
+            .filter(routed ->
+                routed.state().peers().stream()
+                    .anyMatch(peer ->
+                        inDoubt.contains(peer.name())
+                            && peer.connection().is(ConnectionState.CONNECTED)))
             .map(this::report)
             .toList();
   }
@@ -126,15 +122,13 @@ final class Replications {
   private Stream<NodeReport> withoutRetired(List<NodeReport> reports) {
     List<NodeReport> kept = reports.stream().filter(report -> !isGivenUp(report)).toList();
     return reports.stream()
-        .filter(
-            report ->
-                kept.contains(report)
-                    || kept.stream()
-                        .noneMatch(
-                            other -> other.hasDisk() && hasOutlived(other, report.heartbeat()))
-                    || kept.stream()
-                        .flatMap(other -> other.state().peers().stream())
-                        .anyMatch(peer -> peer.name().equals(report.node())));
+        .filter(report ->
+            kept.contains(report)
+                || kept.stream()
+                    .noneMatch(other -> other.hasDisk() && hasOutlived(other, report.heartbeat()))
+                || kept.stream()
+                    .flatMap(other -> other.state().peers().stream())
+                    .anyMatch(peer -> peer.name().equals(report.node())));
   }
 
   /**
@@ -205,11 +199,10 @@ final class Replications {
       String resource = report.state().resource();
       report.state().peers().stream()
           .map(Peer::name)
-          .filter(
-              name ->
-                  sites.stream()
-                      .map(Site::cluster)
-                      .noneMatch(other -> !other.equals(site) && exists(other.name(), name)))
+          .filter(name ->
+              sites.stream()
+                  .map(Site::cluster)
+                  .noneMatch(other -> !other.equals(site) && exists(other.name(), name)))
           .filter(name -> reports.stream().noneMatch(r -> r.node().equals(name)))
           .forEach(name -> found.put(resource + "/" + name, placeholder(site, name, resource)));
     }
@@ -265,9 +258,8 @@ final class Replications {
     return Optional.of(
         view.heartbeats(cluster.name()).stream()
             .flatMap(all -> all.beats().entrySet().stream())
-            .map(
-                heartbeat ->
-                    new Host(cluster, heartbeat.getKey(), toHeartbeat(heartbeat.getValue())))
+            .map(heartbeat ->
+                new Host(cluster, heartbeat.getKey(), toHeartbeat(heartbeat.getValue())))
             .toList());
   }
 
@@ -329,11 +321,10 @@ final class Replications {
   private Stream<GroupVolume> volumesOn(Site site, List<Site> sites) {
     AddedDisks added = new AddedDisks(sites, view::drbd);
     return site.members().stream()
-        .flatMap(
-            m ->
-                m.disks().stream()
-                    .filter(d -> !added.staysAt(site, m, d))
-                    .map(d -> volume(m, d, sites)));
+        .flatMap(m ->
+            m.disks().stream()
+                .filter(d -> !added.staysAt(site, m, d))
+                .map(d -> volume(m, d, sites)));
   }
 
   private static GroupVolume volume(Member member, Disk disk, List<Site> sites) {
@@ -393,14 +384,13 @@ final class Replications {
     return view.heartbeat(cluster, node)
         .map(RoutedBeat::actions)
         .flatMap(Word::known)
-        .map(
-            support ->
-                switch (support) {
-                  case ENABLED -> AgentActions.ENABLED;
-                  case DISABLED -> AgentActions.DISABLED;
-                  case NO_ACCESS -> AgentActions.NO_ACCESS;
-                  case OTHER_NETWORK -> AgentActions.OTHER_NETWORK;
-                })
+        .map(support ->
+            switch (support) {
+              case ENABLED -> AgentActions.ENABLED;
+              case DISABLED -> AgentActions.DISABLED;
+              case NO_ACCESS -> AgentActions.NO_ACCESS;
+              case OTHER_NETWORK -> AgentActions.OTHER_NETWORK;
+            })
         .orElse(AgentActions.UNSUPPORTED);
   }
 

@@ -31,10 +31,9 @@ record RestoredPvcs(TenantView view, String site, String namespace) {
     boolean isRestored =
         new PvcBinding(view, namespace, disk.restored())
             .usableAt(site)
-            .flatMap(
-                name ->
-                    view.get(
-                        PersistentVolumeFact.class, site, ResourceKind.PERSISTENT_VOLUME, "", name))
+            .flatMap(name ->
+                view.get(
+                    PersistentVolumeFact.class, site, ResourceKind.PERSISTENT_VOLUME, "", name))
             .filter(pv -> disk.pvc().equals(pv.meta().annotations().get(Restores.RESTORED_FROM)))
             .isPresent();
     return isRestored

@@ -104,12 +104,11 @@ public final class SiteLiveness {
 
   private Stream<ValidReport> reporting(Instant now) {
     return sites.stream()
-        .flatMap(
-            site ->
-                view.heartbeats(site.name()).stream()
-                    .flatMap(b -> b.beats().entrySet().stream())
-                    .filter(b -> b.getValue().complete())
-                    .map(b -> reporting(site, b.getKey(), b.getValue())))
+        .flatMap(site ->
+            view.heartbeats(site.name()).stream()
+                .flatMap(b -> b.beats().entrySet().stream())
+                .filter(b -> b.getValue().complete())
+                .map(b -> reporting(site, b.getKey(), b.getValue())))
         .filter(latest -> !latest.until().isBefore(now));
   }
 
@@ -139,15 +138,14 @@ public final class SiteLiveness {
 
   private Optional<HealthChecks> reports(ClusterId site, Instant now) {
     return view.reachability(site.name())
-        .map(
-            r ->
-                new HealthChecks(
-                    site,
-                    new Api(r.reachable(), r.since(), unread(r)),
-                    lastHeartbeat(site),
-                    links(site, other(site), now),
-                    modules(site, now),
-                    rejection(site, r).or(view::kafkaOutage)));
+        .map(r ->
+            new HealthChecks(
+                site,
+                new Api(r.reachable(), r.since(), unread(r)),
+                lastHeartbeat(site),
+                links(site, other(site), now),
+                modules(site, now),
+                rejection(site, r).or(view::kafkaOutage)));
   }
 
   private static Optional<Outage> rejection(ClusterId site, ReachabilityFact fact) {
@@ -197,9 +195,8 @@ public final class SiteLiveness {
   private Optional<Instant> lastHeartbeat(ClusterId site) {
     return view.heartbeats(site.name())
         .map(RoutedBeats::beats)
-        .flatMap(
-            heartbeats ->
-                heartbeats.values().stream().map(RoutedBeat::appendedAt).max(Instant::compareTo));
+        .flatMap(heartbeats ->
+            heartbeats.values().stream().map(RoutedBeat::appendedAt).max(Instant::compareTo));
   }
 
   /** The connections to a site, as the agents of the other site report them now. */

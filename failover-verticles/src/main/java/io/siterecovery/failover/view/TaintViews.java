@@ -56,13 +56,12 @@ final class TaintViews {
     }
     Set<String> nodes = new TreeSet<>();
     view.list(site.name(), ResourceKind.NODE, "")
-        .forEach(
-            (name, fact) -> {
-              if (fact instanceof NodeFact node
-                  && node.taintKeys().contains(ApiGroups.NODE_NOT_READY)) {
-                nodes.add(name);
-              }
-            });
+        .forEach((name, fact) -> {
+          if (fact instanceof NodeFact node
+              && node.taintKeys().contains(ApiGroups.NODE_NOT_READY)) {
+            nodes.add(name);
+          }
+        });
     return nodes;
   }
 
@@ -107,16 +106,15 @@ final class TaintViews {
   private List<SiteNode> nodes(ClusterId cluster) {
     List<SiteNode> nodes = new ArrayList<>();
     view.list(cluster.name(), ResourceKind.NODE, "")
-        .forEach(
-            (name, fact) -> {
-              if (fact instanceof NodeFact node) {
-                nodes.add(
-                    new SiteNode(
-                        name,
-                        node.ready() && !node.unschedulable(),
-                        node.taintKeys().stream().filter(keys::contains).toList()));
-              }
-            });
+        .forEach((name, fact) -> {
+          if (fact instanceof NodeFact node) {
+            nodes.add(
+                new SiteNode(
+                    name,
+                    node.ready() && !node.unschedulable(),
+                    node.taintKeys().stream().filter(keys::contains).toList()));
+          }
+        });
     return nodes;
   }
 }

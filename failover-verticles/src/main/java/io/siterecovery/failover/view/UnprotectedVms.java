@@ -35,29 +35,25 @@ public record UnprotectedVms(TenantView view, GroupViews views, Tenant tenant) {
     Map<ObjectName, String> reported = reported();
     Set<String> tests =
         view.list(FactKey.QUORUM, ResourceKind.TEST_FAILOVER, tenant.namespace()).values().stream()
-            .map(
-                test ->
-                    ((CustomResourceFact) test)
-                        .spec()
-                        .path("testNamespace")
-                        .asText(CloneNames.DEFAULT_NAMESPACE))
+            .map(test ->
+                ((CustomResourceFact) test)
+                    .spec()
+                    .path("testNamespace")
+                    .asText(CloneNames.DEFAULT_NAMESPACE))
             .collect(Collectors.toSet());
     for (ClusterId site : views.sites()) {
       for (String namespace : view.namespaces(site.name(), ResourceKind.VIRTUAL_MACHINE)) {
         if (!tests.contains(namespace)) {
           view.list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace)
-              .forEach(
-                  (name, fact) -> {
-                    ObjectName vm = new ObjectName(namespace, name);
-                    reason(vm, (VirtualMachineFact) fact, reported)
-                        .ifPresent(
-                            reason ->
-                                reasons.merge(
-                                    vm,
-                                    reason,
-                                    (one, other) ->
-                                        one.equals(UnprotectedVm.EXEMPT) ? one : other));
-                  });
+              .forEach((name, fact) -> {
+                ObjectName vm = new ObjectName(namespace, name);
+                reason(vm, (VirtualMachineFact) fact, reported)
+                    .ifPresent(reason ->
+                        reasons.merge(
+                            vm,
+                            reason,
+                            (one, other) -> one.equals(UnprotectedVm.EXEMPT) ? one : other));
+              });
         }
       }
     }
@@ -100,11 +96,9 @@ public record UnprotectedVms(TenantView view, GroupViews views, Tenant tenant) {
           group
               .status()
               .path("unprotected")
-              .forEach(
-                  vm ->
-                      reported.put(
-                          new ObjectName(ofVms, vm.path("name").asText()),
-                          vm.path("reason").asText()));
+              .forEach(vm ->
+                  reported.put(
+                      new ObjectName(ofVms, vm.path("name").asText()), vm.path("reason").asText()));
         }
       }
     }

@@ -51,16 +51,15 @@ public record UnusedDisks(TenantView view, List<String> sites) {
     Map<VolumeHandle, List<Found>> byData = new HashMap<>();
     for (String site : sites) {
       view.list(site, ResourceKind.PERSISTENT_VOLUME, "")
-          .forEach(
-              (name, fact) -> {
-                if (fact instanceof PersistentVolumeFact pv
-                    && CsiDriver.NAME.equals(pv.driver())
-                    && pv.volumeHandle() != null) {
-                  byData
-                      .computeIfAbsent(VolumeHandle.of(pv.volumeHandle()), _ -> new ArrayList<>())
-                      .add(new Found(site, name, pv));
-                }
-              });
+          .forEach((name, fact) -> {
+            if (fact instanceof PersistentVolumeFact pv
+                && CsiDriver.NAME.equals(pv.driver())
+                && pv.volumeHandle() != null) {
+              byData
+                  .computeIfAbsent(VolumeHandle.of(pv.volumeHandle()), _ -> new ArrayList<>())
+                  .add(new Found(site, name, pv));
+            }
+          });
     }
     return byData.entrySet().stream()
         .filter(data -> data.getValue().stream().noneMatch(this::isUsed))
@@ -87,9 +86,8 @@ public record UnusedDisks(TenantView view, List<String> sites) {
   /** The role of a consistency group says nothing about one of its volumes. */
   private boolean isOpen(VolumeHandle data) {
     return view.drbd(data.resource()).stream()
-        .anyMatch(
-            report ->
-                report.state().volumes().size() < 2 && report.state().role().is(Role.PRIMARY));
+        .anyMatch(report ->
+            report.state().volumes().size() < 2 && report.state().role().is(Role.PRIMARY));
   }
 
   private Stream<Volume> volume(Found found) {

@@ -58,12 +58,14 @@ class FencePoliciesTest {
     assertThat(selector())
         .hasToString(
             """
-            {"key":"kubernetes.io/metadata.name","operator":"In","values":["production"]}""");
+            {"key":"kubernetes.io/metadata.name","operator":"In","values":["production"]}\
+            """);
     install();
     assertThat(selector())
         .hasToString(
             """
-            {"key":"kubernetes.io/metadata.name","operator":"Exists"}""");
+            {"key":"kubernetes.io/metadata.name","operator":"Exists"}\
+            """);
     install("production");
     assertThat(selector().at("/values/0").asText()).isEqualTo("production");
   }

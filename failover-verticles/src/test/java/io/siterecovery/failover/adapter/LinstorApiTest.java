@@ -32,12 +32,11 @@ class LinstorApiTest {
 
   @BeforeEach
   void parses_the_responses_of_linstor() {
-    quorum.answer(
-        request -> {
-          requests.add(request);
-          JsonNode recorded = recorded(response);
-          return new ServiceAnswer(recorded.path("status").asInt(), recorded.path("body"));
-        });
+    quorum.answer(request -> {
+      requests.add(request);
+      JsonNode recorded = recorded(response);
+      return new ServiceAnswer(recorded.path("status").asInt(), recorded.path("body"));
+    });
   }
 
   @Test

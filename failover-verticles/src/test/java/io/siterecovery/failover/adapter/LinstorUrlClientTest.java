@@ -125,13 +125,10 @@ class LinstorUrlClientTest {
   private void store(Map<String, String> data) {
     ObjectNode secret = JsonNodeFactory.instance.objectNode();
     secret.putObject("metadata").put("namespace", "dr-prod").put("name", LinstorSecret.NAME);
-    data.forEach(
-        (key, value) ->
-            secret
-                .withObject("/data")
-                .put(
-                    key,
-                    Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))));
+    data.forEach((key, value) ->
+        secret
+            .withObject("/data")
+            .put(key, Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))));
     quorum.delete(ResourceKind.SECRET, "dr-prod", LinstorSecret.NAME, null);
     quorum.create(ResourceKind.SECRET, KubernetesJson.object(secret));
   }

@@ -37,12 +37,11 @@ class QuorumLinstorTest {
   private String authority = "";
 
   QuorumLinstorTest() {
-    quorum.answer(
-        _ -> {
-          sent.add("proxy");
-          return new ServiceAnswer(
-              authority.isEmpty() ? 200 : 302, JsonNodeFactory.instance.arrayNode());
-        });
+    quorum.answer(_ -> {
+      sent.add("proxy");
+      return new ServiceAnswer(
+          authority.isEmpty() ? 200 : 302, JsonNodeFactory.instance.arrayNode());
+    });
   }
 
   @Test
@@ -74,10 +73,8 @@ class QuorumLinstorTest {
     requireCertificate("first");
     authority = "down";
     assertThat(QuorumLinstor.hasNoEndpoints(call("GET").cause())).isFalse();
-    quorum.answerLater(
-        _ ->
-            Future.failedFuture(
-                new KubernetesFailure(Reason.OTHER, 503, "no endpoints available")));
+    quorum.answerLater(_ ->
+        Future.failedFuture(new KubernetesFailure(Reason.OTHER, 503, "no endpoints available")));
     assertThat(QuorumLinstor.hasNoEndpoints(call("GET").cause())).isTrue();
     assertThat(QuorumLinstor.hasNoEndpoints(call("POST").cause())).isFalse();
   }

@@ -61,10 +61,9 @@ class SiteUsageTest {
         .startsWith("its pods cannot be read");
     assertThat(usage.quotas(List.of("shop")).result().values())
         .singleElement()
-        .satisfies(
-            quota ->
-                assertThat(quota.unknown().orElseThrow())
-                    .startsWith("the limits of namespace shop cannot be read"));
+        .satisfies(quota ->
+            assertThat(quota.unknown().orElseThrow())
+                .startsWith("the limits of namespace shop cannot be read"));
   }
 
   private void pod(String metadata, String node, String phase) throws Exception {

@@ -85,10 +85,9 @@ class StorageReaderTest {
   void a_missing_permission_is_unknown() {
     lists = failure(403, "forbidden");
     assertThat(read(1).result().unknown())
-        .anyMatch(
-            why ->
-                why.startsWith(
-                    "the csinodes of west could not be read: the control plane lacks the permission"));
+        .anyMatch(why ->
+            why.startsWith(
+                "the csinodes of west could not be read: the control plane lacks the permission"));
   }
 
   @Test

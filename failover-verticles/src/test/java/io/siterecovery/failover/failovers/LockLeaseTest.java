@@ -68,10 +68,9 @@ class LockLeaseTest {
     leases.publish(accepted(), held);
     for (InMemoryCluster site : List.of(source, target)) {
       assertThat(site.kept(ResourceKind.LEASE, IN_GROUP))
-          .hasValueSatisfying(
-              lease ->
-                  assertThat(InMemoryCluster.text(lease, "/spec/holderIdentity"))
-                      .isEqualTo("failover-controller-" + accepted().uid()));
+          .hasValueSatisfying(lease ->
+              assertThat(InMemoryCluster.text(lease, "/spec/holderIdentity"))
+                  .isEqualTo("failover-controller-" + accepted().uid()));
     }
     assertThat(quorum.kept(ResourceKind.LEASE, "dr-prod/failover-lock-production.web-tier"))
         .isPresent();

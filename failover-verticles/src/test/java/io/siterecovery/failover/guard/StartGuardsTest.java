@@ -127,10 +127,8 @@ class StartGuardsTest {
     namespace
         .withObject("/metadata/annotations")
         .properties()
-        .forEach(
-            one ->
-                one.setValue(
-                    TextNode.valueOf(one.getValue().asText().replace("boot-1", "boot-2"))));
+        .forEach(one ->
+            one.setValue(TextNode.valueOf(one.getValue().asText().replace("boot-1", "boot-2"))));
     time.pass(Duration.ofMinutes(5));
     assertThat(reconcile()).contains(guard("boot-2", Set.of()));
   }

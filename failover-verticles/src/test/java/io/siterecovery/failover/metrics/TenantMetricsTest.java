@@ -129,10 +129,8 @@ class TenantMetricsTest {
 
     assertThat(registry.find("site_recovery_last_failed_failover_timestamp_seconds").gauges())
         .singleElement()
-        .satisfies(
-            gauge ->
-                assertThat(gauge.value())
-                    .isEqualTo((double) Instant.parse(ago(1)).getEpochSecond()));
+        .satisfies(gauge ->
+            assertThat(gauge.value()).isEqualTo((double) Instant.parse(ago(1)).getEpochSecond()));
   }
 
   @Test
@@ -257,9 +255,9 @@ class TenantMetricsTest {
   private static String status(
       String state, String health, String holder, long bytes, @Nullable String since) {
     return """
-        {"state": "%s", "replicationHealth": "%s", "activeCluster": "%s",
-         "dataAtRisk": {"bytes": %d %s}}
-        """
+    {"state": "%s", "replicationHealth": "%s", "activeCluster": "%s",
+     "dataAtRisk": {"bytes": %d %s}}
+    """
         .formatted(
             state,
             health,

@@ -51,11 +51,10 @@ class ReconcileLoopTest {
                 vertx.setTimer(
                     100,
                     _ ->
-                        test.verify(
-                            () -> {
-                              assertThat(reconciles).hasValue(2);
-                              test.completeNow();
-                            }));
+                        test.verify(() -> {
+                          assertThat(reconciles).hasValue(2);
+                          test.completeNow();
+                        }));
               });
         });
   }

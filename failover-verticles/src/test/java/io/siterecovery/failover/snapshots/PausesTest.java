@@ -21,17 +21,16 @@ class PausesTest {
   private boolean isDown;
   private final Pauses pauses =
       new Pauses(
-          new LinstorApi(
-              (method, path, body, _) -> {
-                if (!isDown && body != null) {
-                  changes.add(path.replaceAll(".*/", "") + " " + body.fieldNames().next());
-                }
-                ObjectNode definition = JsonNodeFactory.instance.objectNode();
-                if (method.equals("GET")) {
-                  definition.putObject("props").put("Aux/siterecovery/resume", "1");
-                }
-                return Future.succeededFuture(new ServiceAnswer(isDown ? 503 : 200, definition));
-              }),
+          new LinstorApi((method, path, body, _) -> {
+            if (!isDown && body != null) {
+              changes.add(path.replaceAll(".*/", "") + " " + body.fieldNames().next());
+            }
+            ObjectNode definition = JsonNodeFactory.instance.objectNode();
+            if (method.equals("GET")) {
+              definition.putObject("props").put("Aux/siterecovery/resume", "1");
+            }
+            return Future.succeededFuture(new ServiceAnswer(isDown ? 503 : 200, definition));
+          }),
           () -> now);
 
   @Test

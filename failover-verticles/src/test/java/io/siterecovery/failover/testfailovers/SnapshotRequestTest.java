@@ -67,13 +67,12 @@ class SnapshotRequestTest {
   private long offset;
 
   SnapshotRequestTest() {
-    quorum.answer(
-        asked -> {
-          changed.add(asked.method() + " " + asked.path());
-          JsonNode nothing = JsonNodeFactory.instance.arrayNode();
-          return new ServiceAnswer(
-              refused.stream().anyMatch(asked.path()::endsWith) ? 500 : 200, nothing);
-        });
+    quorum.answer(asked -> {
+      changed.add(asked.method() + " " + asked.path());
+      JsonNode nothing = JsonNodeFactory.instance.arrayNode();
+      return new ServiceAnswer(
+          refused.stream().anyMatch(asked.path()::endsWith) ? 500 : 200, nothing);
+    });
   }
 
   /** LINSTOR resumes the first disk only, and says nothing of the others. */

@@ -159,12 +159,11 @@ class LimitsTest {
   private void defines(GroupId group, String... vms) {
     List<ProtectionGroupSpec.Member> members =
         Stream.of(vms)
-            .map(
-                vm ->
-                    ProtectionGroupSpecMemberBuilder.builder()
-                        .name(vm)
-                        .startTimeoutSeconds(600)
-                        .build())
+            .map(vm ->
+                ProtectionGroupSpecMemberBuilder.builder()
+                    .name(vm)
+                    .startTimeoutSeconds(600)
+                    .build())
             .toList();
     put(
         SOURCE.name(),

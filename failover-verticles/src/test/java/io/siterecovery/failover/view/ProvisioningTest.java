@@ -85,12 +85,11 @@ class ProvisioningTest {
     assertThat(status().findings())
         .filteredOn(finding -> finding.reason().equals("UnprotectedDisk"))
         .singleElement()
-        .satisfies(
-            finding ->
-                assertThat(finding.details())
-                    .singleElement()
-                    .asString()
-                    .endsWith("kubectl describe datavolume logs -n shop"));
+        .satisfies(finding ->
+            assertThat(finding.details())
+                .singleElement()
+                .asString()
+                .endsWith("kubectl describe datavolume logs -n shop"));
   }
 
   @Test
@@ -113,9 +112,8 @@ class ProvisioningTest {
     assertWaits("PVC image is still being provisioned");
     assertThat(status().findings())
         .singleElement()
-        .satisfies(
-            finding ->
-                assertThat(finding.details()).singleElement().asString().contains("PVC image"));
+        .satisfies(finding ->
+            assertThat(finding.details()).singleElement().asString().contains("PVC image"));
     bound(SOURCE, "image");
     assertWaits("it is still starting");
     guest("new", "Scheduling", "image", null);

@@ -243,12 +243,11 @@ class ReplicationsTest {
         .satisfies(volume -> assertThat(volume.resource()).contains(RESOURCE));
     assertThat(observed.reportsOf(RESOURCE, SOURCE))
         .singleElement()
-        .satisfies(
-            host -> {
-              assertThat(host.node()).isEqualTo("n1");
-              assertThat(host.isCurrentAt(NOW, Freshness.REPORT)).isFalse();
-              assertThat(host.state().role().is(Role.SECONDARY)).isFalse();
-            });
+        .satisfies(host -> {
+          assertThat(host.node()).isEqualTo("n1");
+          assertThat(host.isCurrentAt(NOW, Freshness.REPORT)).isFalse();
+          assertThat(host.state().role().is(Role.SECONDARY)).isFalse();
+        });
   }
 
   @Test

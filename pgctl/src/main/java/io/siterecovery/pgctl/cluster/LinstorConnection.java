@@ -78,10 +78,8 @@ public record LinstorConnection(ApiServer api, String base) {
     Config access = Config.empty();
     access.setMasterUrl(
         Addresses.server(url)
-            .orElseThrow(
-                () ->
-                    Failure.configuration(
-                        "spec.linstor.url in the ProtectionZone " + Addresses.RULE))
+            .orElseThrow(() ->
+                Failure.configuration("spec.linstor.url in the ProtectionZone " + Addresses.RULE))
             .toString());
     if (secret.isPresent()) {
       useCertificates(access, secret.get());

@@ -60,10 +60,8 @@ public final class PortForward {
     JsonNode target =
         spec.path("ports")
             .valueStream()
-            .filter(
-                one ->
-                    one.path("name").asText().equals(port)
-                        || one.path("port").asText().equals(port))
+            .filter(one ->
+                one.path("name").asText().equals(port) || one.path("port").asText().equals(port))
             .map(one -> one.has("targetPort") ? one.path("targetPort") : one.path("port"))
             .findFirst()
             .orElseThrow(() -> new Failure(Failure.Kind.REFUSED, what + " has no port " + port));
@@ -81,15 +79,12 @@ public final class PortForward {
         .path("items")
         .valueStream()
         .filter(PortForward::isReady)
-        .flatMap(
-            pod ->
-                number(target, pod).stream()
-                    .map(
-                        number ->
-                            ApiServer.path(
-                                    ResourceKind.POD, namespace, pod.at("/metadata/name").asText())
-                                + "/portforward?ports="
-                                + number))
+        .flatMap(pod ->
+            number(target, pod).stream()
+                .map(number ->
+                    ApiServer.path(ResourceKind.POD, namespace, pod.at("/metadata/name").asText())
+                        + "/portforward?ports="
+                        + number))
         .findFirst()
         .orElseThrow(() -> new Failure(Failure.Kind.UNREACHABLE, what + " has no ready pod"));
   }
@@ -98,10 +93,9 @@ public final class PortForward {
     return !pod.path("metadata").has("deletionTimestamp")
         && pod.at("/status/conditions")
             .valueStream()
-            .anyMatch(
-                condition ->
-                    condition.path("type").asText().equals("Ready")
-                        && condition.path("status").asText().equals("True"));
+            .anyMatch(condition ->
+                condition.path("type").asText().equals("Ready")
+                    && condition.path("status").asText().equals("True"));
   }
 
   private static Optional<Integer> number(JsonNode targetPort, JsonNode pod) {

@@ -121,11 +121,10 @@ public final class UserKubeconfig {
 
   private List<String> identity(@Nullable String name) {
     return Stream.ofNullable(contexts.get(name))
-        .flatMap(
-            context ->
-                Stream.concat(
-                    Stream.ofNullable(clusters.get(context.text("cluster"))),
-                    Stream.ofNullable(users.get(context.text("user")))))
+        .flatMap(context ->
+            Stream.concat(
+                Stream.ofNullable(clusters.get(context.text("cluster"))),
+                Stream.ofNullable(users.get(context.text("user")))))
         .flatMap(entry -> IDENTITY.stream().map(key -> String.valueOf(entry.text(key))))
         .toList();
   }
@@ -182,10 +181,9 @@ public final class UserKubeconfig {
   private static URI server(YamlMap cluster, String name) {
     String server = cluster.required("server", "cluster " + name);
     return Addresses.server(server)
-        .orElseThrow(
-            () ->
-                cluster.refused(
-                    "server", "server is " + Addresses.quoted(server) + "; it " + Addresses.RULE));
+        .orElseThrow(() ->
+            cluster.refused(
+                "server", "server is " + Addresses.quoted(server) + "; it " + Addresses.RULE));
   }
 
   private static @Nullable String proxy(YamlMap cluster) {

@@ -51,9 +51,8 @@ public final class InitCommand implements Callable<Integer> {
     }
     Registration.of(contexts, Connection.defaultKubeconfigs(), Settings.userHome().resolve(".kube"))
         .saveIn(settings);
-    contexts.forEach(
-        (role, name) ->
-            terminal.success("Registered %s as the %s cluster".formatted(name, role.title())));
+    contexts.forEach((role, name) ->
+        terminal.success("Registered %s as the %s cluster".formatted(name, role.title())));
     return 0;
   }
 }

@@ -32,22 +32,21 @@ record Registration(Map<Role, String> names, Map<String, Path> files) {
             ? UserKubeconfig.read(kubeconfigs).contexts()
             : List.of();
     Map<String, Path> files = new HashMap<>();
-    names.forEach(
-        (role, name) -> {
-          if (contexts.contains(name)) {
-            return;
-          }
-          if (!name.matches("[\\w.-]+") || !Files.exists(folder.resolve("config-" + name))) {
-            throw Failure.configuration(
-                "--%s is %s, but there is no such kubectl context, and no file config-NAME for it in %s. Contexts: %s"
-                    .formatted(
-                        role.value(),
-                        Failure.quoted(name),
-                        folder,
-                        contexts.isEmpty() ? "none" : String.join(", ", contexts)));
-          }
-          files.put(name, folder.resolve("config-" + name));
-        });
+    names.forEach((role, name) -> {
+      if (contexts.contains(name)) {
+        return;
+      }
+      if (!name.matches("[\\w.-]+") || !Files.exists(folder.resolve("config-" + name))) {
+        throw Failure.configuration(
+            "--%s is %s, but there is no such kubectl context, and no file config-NAME for it in %s. Contexts: %s"
+                .formatted(
+                    role.value(),
+                    Failure.quoted(name),
+                    folder,
+                    contexts.isEmpty() ? "none" : String.join(", ", contexts)));
+      }
+      files.put(name, folder.resolve("config-" + name));
+    });
     return new Registration(names, files);
   }
 

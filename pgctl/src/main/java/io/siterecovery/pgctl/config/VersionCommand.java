@@ -70,9 +70,8 @@ public final class VersionCommand implements Callable<Integer> {
     }
     report
         .path("kubernetesVersions")
-        .forEachEntry(
-            (cluster, version) ->
-                lines.add("Kubernetes Version (%s): %s".formatted(cluster, version.asText())));
+        .forEachEntry((cluster, version) ->
+            lines.add("Kubernetes Version (%s): %s".formatted(cluster, version.asText())));
     Terminal terminal = clusters.terminal();
     output.print(terminal, report, lines);
     failures.forEach(failure -> terminal.error("pgctl: " + failure.sentence()));

@@ -125,12 +125,11 @@ public final class Connection {
     new KubeconfigCopy(home, name)
         .changedOriginal()
         .filter(_ -> warns)
-        .ifPresent(
-            original ->
-                terminal()
-                    .error(
-                        "pgctl: the kubeconfig of %s has changed, but pgctl uses an earlier copy. If the file is still for %1$s, run: pgctl config add-cluster --name %1$s%s --role %s"
-                            .formatted(name, option("--kubeconfig", original), role.value())));
+        .ifPresent(original ->
+            terminal()
+                .error(
+                    "pgctl: the kubeconfig of %s has changed, but pgctl uses an earlier copy. If the file is still for %1$s, run: pgctl config add-cluster --name %1$s%s --role %s"
+                        .formatted(name, option("--kubeconfig", original), role.value())));
   }
 
   /** Uses the cluster's own kubeconfig, or else the kubectl context with the cluster's name. */

@@ -187,9 +187,8 @@ final class CreateDeploymentCommand implements Callable<Integer> {
             .get(Onboarding.of(deployment) + "/preflight")
             .path("clusters")
             .valueStream()
-            .filter(
-                cluster ->
-                    cluster.path("findings").valueStream().anyMatch(this::isAboutSilentAgents))
+            .filter(cluster ->
+                cluster.path("findings").valueStream().anyMatch(this::isAboutSilentAgents))
             .map(cluster -> cluster.path("name").asText())
             .toList();
     return agents.stream().filter(site -> names.contains(site.clusterName())).toList();

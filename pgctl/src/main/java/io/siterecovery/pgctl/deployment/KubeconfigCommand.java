@@ -120,12 +120,11 @@ public final class KubeconfigCommand implements Callable<Integer> {
     String name = cluster;
     return clusters
         .site(name)
-        .orElseThrow(
-            () ->
-                Failure.configuration(
-                    "unknown cluster "
-                        + Failure.quoted(name)
-                        + ". To list the registered clusters, run: pgctl config"));
+        .orElseThrow(() ->
+            Failure.configuration(
+                "unknown cluster "
+                    + Failure.quoted(name)
+                    + ". To list the registered clusters, run: pgctl config"));
   }
 
   private static JsonNode namespace() {

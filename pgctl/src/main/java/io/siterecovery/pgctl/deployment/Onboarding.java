@@ -126,15 +126,14 @@ final class Onboarding {
     JsonNode authority =
         quorum
             .find(ResourceKind.SECRET, OnboardingTls.CA_SECRET)
-            .orElseThrow(
-                () ->
-                    Failure.configuration(
-                        "cannot verify the onboarding API, because %s has no Secret %s/%s. Upgrade the site-recovery chart, or restart the Deployment %s if the Secret was deleted"
-                            .formatted(
-                                quorum.api().name(),
-                                quorum.namespace(),
-                                OnboardingTls.CA_SECRET,
-                                SERVICE)));
+            .orElseThrow(() ->
+                Failure.configuration(
+                    "cannot verify the onboarding API, because %s has no Secret %s/%s. Upgrade the site-recovery chart, or restart the Deployment %s if the Secret was deleted"
+                        .formatted(
+                            quorum.api().name(),
+                            quorum.namespace(),
+                            OnboardingTls.CA_SECRET,
+                            SERVICE)));
     access.setMasterUrl(access.getMasterUrl() + VERSION);
     access.setTlsServerName(OnboardingTls.SERVER_NAME);
     access.setCaCertData(Installation.entry(authority, OnboardingTls.CA_ENTRY));
@@ -152,10 +151,9 @@ final class Onboarding {
   private ApiServer at(String address) {
     String base =
         Addresses.server(address)
-            .orElseThrow(
-                () ->
-                    Failure.configuration(
-                        "--server is " + Addresses.quoted(address) + "; it " + Addresses.RULE))
+            .orElseThrow(() ->
+                Failure.configuration(
+                    "--server is " + Addresses.quoted(address) + "; it " + Addresses.RULE))
             .toString();
     Config access = Config.empty();
     access.setMasterUrl(base.endsWith(VERSION) ? base : base + VERSION);

@@ -91,13 +91,12 @@ final class RebuildReplicasCommand implements Callable<Integer> {
         groups.stream()
             .filter(group -> group.reason(Group.REBUILT).matches("AgentsMissing|NoSourceReplica"))
             .toList();
-    blocked.forEach(
-        group ->
-            clusters
-                .terminal()
-                .failure(
-                    "%s is not rebuilt. Run: pgctl explain %s"
-                        .formatted(group.id(), group.reason(Group.REBUILT))));
+    blocked.forEach(group ->
+        clusters
+            .terminal()
+            .failure(
+                "%s is not rebuilt. Run: pgctl explain %s"
+                    .formatted(group.id(), group.reason(Group.REBUILT))));
     return succeeded && blocked.isEmpty() ? 0 : ExitCodes.FAILED;
   }
 
@@ -107,26 +106,21 @@ final class RebuildReplicasCommand implements Callable<Integer> {
         .stream()
         .map(Zone::new)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Failure(
-                    Failure.Kind.NOT_FOUND,
-                    "deployment %s not found. To list the deployments, run: pgctl status"
-                        .formatted(Failure.quoted(name))));
+        .orElseThrow(() ->
+            new Failure(
+                Failure.Kind.NOT_FOUND,
+                "deployment %s not found. To list the deployments, run: pgctl status"
+                    .formatted(Failure.quoted(name))));
   }
 
   private List<Group> incompleteGroups(Zone zone) {
     return Stream.of("primary", "dr")
         .map(role -> ReplicaRepair.api(clusters, zone.resolve(role)))
-        .flatMap(
-            site ->
-                site.list(ResourceKind.PROTECTION_GROUP, null).stream()
-                    .map(group -> new Group(site.name(), group)))
-        .filter(
-            group ->
-                zone.covers(group.namespace())
-                    && group.isActiveHere()
-                    && group.isFalse(Group.REBUILT))
+        .flatMap(site ->
+            site.list(ResourceKind.PROTECTION_GROUP, null).stream()
+                .map(group -> new Group(site.name(), group)))
+        .filter(group ->
+            zone.covers(group.namespace()) && group.isActiveHere() && group.isFalse(Group.REBUILT))
         .toList();
   }
 
@@ -139,20 +133,18 @@ final class RebuildReplicasCommand implements Callable<Integer> {
 
   private boolean rebuild(Zone zone, List<ManualCommand> commands) {
     ReplicaRepair repair = new ReplicaRepair(clusters, zone);
-    return repair.explained(
-        () -> {
-          Function<String, Set<String>> sameSite = repair.sameSite();
-          ReplicaChanges changes =
-              repair.plan(replicas -> ReplicaChanges.of(commands, replicas, sameSite));
-          if (changes.isEmpty()) {
-            clusters.terminal().success("LINSTOR already has the replicas");
-            return true;
-          }
-          repair.print(changes);
-          return dryRun
-              || (isConfirmed(changes)
-                  && repair.apply(changes, sameSite, Duration.ofSeconds(timeout)));
-        });
+    return repair.explained(() -> {
+      Function<String, Set<String>> sameSite = repair.sameSite();
+      ReplicaChanges changes =
+          repair.plan(replicas -> ReplicaChanges.of(commands, replicas, sameSite));
+      if (changes.isEmpty()) {
+        clusters.terminal().success("LINSTOR already has the replicas");
+        return true;
+      }
+      repair.print(changes);
+      return dryRun
+          || (isConfirmed(changes) && repair.apply(changes, sameSite, Duration.ofSeconds(timeout)));
+    });
   }
 
   private boolean isConfirmed(ReplicaChanges changes) {

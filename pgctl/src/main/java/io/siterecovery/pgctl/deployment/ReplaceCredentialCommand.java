@@ -73,22 +73,20 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
         quorum.list(ResourceKind.PROTECTION_ZONE, "dr-" + name).stream()
             .map(Zone::new)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        Failure.Kind.NOT_FOUND,
-                        "deployment %s not found on %s. To list deployments, run: pgctl deployment list"
-                            .formatted(Failure.quoted(name), quorum.name())));
+            .orElseThrow(() ->
+                new Failure(
+                    Failure.Kind.NOT_FOUND,
+                    "deployment %s not found on %s. To list deployments, run: pgctl deployment list"
+                        .formatted(Failure.quoted(name), quorum.name())));
     Site.Role role =
         Stream.of(Site.Role.PRIMARY, Site.Role.DR)
             .filter(
                 one -> one.value().equals(site) || zone.site(one).filter(site::equals).isPresent())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new UsageError(
-                        "--site must be %s (primary) or %s (dr), not %s"
-                            .formatted(zone.primary(), zone.site(Site.Role.DR).orElse("?"), site)));
+            .orElseThrow(() ->
+                new UsageError(
+                    "--site must be %s (primary) or %s (dr), not %s"
+                        .formatted(zone.primary(), zone.site(Site.Role.DR).orElse("?"), site)));
     store(
         quorum,
         role.value() + "-kubeconfig",
@@ -132,12 +130,11 @@ final class ReplaceCredentialCommand implements Callable<Integer> {
         clusters
             .site(cluster)
             .or(() -> clusters.site(role))
-            .orElseThrow(
-                () ->
-                    Failure.configuration(
-                        "no kubeconfig is registered for "
-                            + cluster
-                            + ". Register one with pgctl config add-cluster, or use --file"))
+            .orElseThrow(() ->
+                Failure.configuration(
+                    "no kubeconfig is registered for "
+                        + cluster
+                        + ". Register one with pgctl config add-cluster, or use --file"))
             .api();
     String expected = zone.clusterId(role);
     String uid =

@@ -24,11 +24,10 @@ record SiteAgents(Installation installation, JsonNode pod) {
     JsonNode daemonSet =
         installation
             .find(Installation.DAEMON_SET, "drbd-agent")
-            .orElseThrow(
-                () ->
-                    Failure.configuration(
-                        site.name()
-                            + " has no node agents. Install the drbd-agent chart there first; see docs/install/install.md"));
+            .orElseThrow(() ->
+                Failure.configuration(
+                    site.name()
+                        + " has no node agents. Install the drbd-agent chart there first; see docs/install/install.md"));
     return new SiteAgents(installation, daemonSet.at("/spec/template/spec"));
   }
 
@@ -53,13 +52,11 @@ record SiteAgents(Installation installation, JsonNode pod) {
     String name = "site-" + variable("SITE_ID") + "-agents";
     JsonNode original =
         Poll.until(timeout, () -> quorum.find(ResourceKind.SECRET, name))
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        Failure.Kind.NOT_FOUND,
-                        "%s has no credential for the node agents of %s (Secret %s/%s). Create a deployment with that site first, or check the tenant-manager's log"
-                            .formatted(
-                                quorum.api().name(), clusterName(), quorum.namespace(), name)));
+            .orElseThrow(() ->
+                new Failure(
+                    Failure.Kind.NOT_FOUND,
+                    "%s has no credential for the node agents of %s (Secret %s/%s). Create a deployment with that site first, or check the tenant-manager's log"
+                        .formatted(quorum.api().name(), clusterName(), quorum.namespace(), name)));
     SiteIdentity.verify(quorum.api(), installation.api(), variable("SITE_ID"));
     ObjectNode copy = original.deepCopy();
     copy.retain("apiVersion", "kind", "type", "data");

@@ -96,10 +96,9 @@ public final class FailoverMonitor {
     String name = String.join(".", location.api().name(), location.namespace(), failover);
     try {
       return deployment
-          .or(
-              () ->
-                  DeploymentChoice.ofNamespace(clusters, quorum.api(), location.namespace())
-                      .map(Zone::deployment))
+          .or(() ->
+              DeploymentChoice.ofNamespace(clusters, quorum.api(), location.namespace())
+                  .map(Zone::deployment))
           .map(found -> ApiServer.path(ResourceKind.FAILOVER, "dr-" + found, name))
           .flatMap(quorum.api()::find);
     } catch (Failure e) {

@@ -114,10 +114,8 @@ public final class FailoverSteps {
     if (Outcome.reason(status, "SourceStopped").equals("P") && !printer.hasPrinted("step 2")) {
       // The intermediate states were missed, but all VMs have stopped by now.
       members(status)
-          .forEach(
-              vm ->
-                  printer.once(
-                      "stopped " + vm.name(), () -> terminal.success(vm.name() + " stopped")));
+          .forEach(vm ->
+              printer.once("stopped " + vm.name(), () -> terminal.success(vm.name() + " stopped")));
     }
     if (reached >= PROVING
         && members(status).stream()

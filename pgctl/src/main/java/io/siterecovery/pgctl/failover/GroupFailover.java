@@ -163,13 +163,12 @@ final class GroupFailover {
         .filter(observed -> observed.cluster().equals(source))
         .findFirst()
         .map(observed -> " (" + observed.running() + " VMs running)")
-        .orElseGet(
-            () ->
-                location
-                    .group()
-                    .filter(_ -> request.emergency())
-                    .map(observed -> " (" + observed.size() + " VMs, unreachable)")
-                    .orElse(""));
+        .orElseGet(() ->
+            location
+                .group()
+                .filter(_ -> request.emergency())
+                .map(observed -> " (" + observed.size() + " VMs, unreachable)")
+                .orElse(""));
   }
 
   /** A lost node of a running site is confirmed with its taint, or with {@code --force}. */

@@ -187,9 +187,8 @@ public final class ReprotectCommand implements Callable<Integer> {
                 .formatted(id)
             : "Split brain in %s: these VMs have data that %s, the active site, does not have"
                 .formatted(id, active));
-    diverged.forEach(
-        (vm, data) ->
-            terminal.println("  " + vm + ": " + (differ ? amount(data) : described(data))));
+    diverged.forEach((vm, data) ->
+        terminal.println("  " + vm + ": " + (differ ? amount(data) : described(data))));
     terminal.println(
         "To keep a copy, first snapshot the backing volumes on these nodes (pgctl explain %s)."
             .formatted(differ ? "ReplicasDiffer" : "Diverged"));

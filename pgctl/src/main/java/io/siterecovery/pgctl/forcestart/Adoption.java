@@ -34,11 +34,9 @@ record Adoption(GroupAtSite at, FencingAnnotation token, List<String> notRecover
         sites.stream().filter(at -> at.group().names().stream().anyMatch(at::isForced)).count();
     List<GroupAtSite> active =
         sites.stream()
-            .filter(
-                at ->
-                    at.group().names().stream()
-                        .anyMatch(
-                            vm -> at.mayRun(vm) && at.token(vm).orElseThrow().epoch() == newest))
+            .filter(at ->
+                at.group().names().stream()
+                    .anyMatch(vm -> at.mayRun(vm) && at.token(vm).orElseThrow().epoch() == newest))
             .toList();
     if (active.size() != 1 || forcedSites > 1) {
       return Optional.empty();

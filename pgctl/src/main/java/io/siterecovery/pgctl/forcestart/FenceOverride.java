@@ -28,15 +28,14 @@ final class FenceOverride {
     String guard = "'" + FencePolicy.guardName(deployment) + "'";
     Runnable restore = removeGuard(api, deployment);
     try {
-      vms.forEach(
-          (namespace, names) ->
-              ObjectEdits.edit(
-                  api,
-                  ApiServer.path(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE),
-                  fence -> fence.withObject("/data").remove(names),
-                  // The API server enforces a deleted binding for a moment
-                  // longer.
-                  refused -> refused.sentence().contains(guard)));
+      vms.forEach((namespace, names) ->
+          ObjectEdits.edit(
+              api,
+              ApiServer.path(ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE),
+              fence -> fence.withObject("/data").remove(names),
+              // The API server enforces a deleted binding for a moment
+              // longer.
+              refused -> refused.sentence().contains(guard)));
     } finally {
       restore.run();
     }
@@ -49,16 +48,15 @@ final class FenceOverride {
         ApiServer.path(ResourceKind.NAMESPACE, null, namespace),
         object ->
             StartGuard.of(deployment, object)
-                .ifPresent(
-                    guard ->
-                        object
-                            .withObject("/metadata/annotations")
-                            .put(
-                                StartGuard.vmsKey(deployment),
-                                guard.vms().stream()
-                                    .filter(vm -> !vms.contains(vm))
-                                    .sorted()
-                                    .collect(Collectors.joining(",")))),
+                .ifPresent(guard ->
+                    object
+                        .withObject("/metadata/annotations")
+                        .put(
+                            StartGuard.vmsKey(deployment),
+                            guard.vms().stream()
+                                .filter(vm -> !vms.contains(vm))
+                                .sorted()
+                                .collect(Collectors.joining(",")))),
         _ -> false);
   }
 

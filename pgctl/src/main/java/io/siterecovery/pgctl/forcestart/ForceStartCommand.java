@@ -122,14 +122,12 @@ public final class ForceStartCommand implements Callable<Integer> {
     return clusters
         .site(from)
         .filter(Site::hasWorkloads)
-        .orElseThrow(
-            () ->
-                new UsageError(
-                    "--from must be "
-                        + String.join(
-                            " or ", clusters.workloads().stream().map(Site::name).toList())
-                        + ", not "
-                        + from));
+        .orElseThrow(() ->
+            new UsageError(
+                "--from must be "
+                    + String.join(" or ", clusters.workloads().stream().map(Site::name).toList())
+                    + ", not "
+                    + from));
   }
 
   /** A cluster that responds at all, even with an error, is not lost. */
@@ -186,16 +184,15 @@ public final class ForceStartCommand implements Callable<Integer> {
     Map<String, Set<String>> pvcs = new HashMap<>();
     return GroupAtSite.read(api, groups).stream()
         .sorted(Comparator.comparingInt(at -> at.group().priority()))
-        .map(
-            at ->
-                ForceStartDecision.of(
-                    at,
-                    lost.name(),
-                    pvcs.computeIfAbsent(
-                        at.group().namespace(),
-                        in ->
-                            GroupAtSite.byName(api.list(ResourceKind.PERSISTENT_VOLUME_CLAIM, in))
-                                .keySet())))
+        .map(at ->
+            ForceStartDecision.of(
+                at,
+                lost.name(),
+                pvcs.computeIfAbsent(
+                    at.group().namespace(),
+                    in ->
+                        GroupAtSite.byName(api.list(ResourceKind.PERSISTENT_VOLUME_CLAIM, in))
+                            .keySet())))
         .toList();
   }
 
@@ -224,13 +221,12 @@ public final class ForceStartCommand implements Callable<Integer> {
           decision.takenOver());
       decision.takenOver().stream()
           .filter(at::isFenced)
-          .forEach(
-              vm ->
-                  fenced
-                      .computeIfAbsent(
-                          at.newestToken().orElseThrow().deployment(), _ -> new TreeMap<>())
-                      .computeIfAbsent(at.group().namespace(), _ -> new ArrayList<>())
-                      .add(vm));
+          .forEach(vm ->
+              fenced
+                  .computeIfAbsent(
+                      at.newestToken().orElseThrow().deployment(), _ -> new TreeMap<>())
+                  .computeIfAbsent(at.group().namespace(), _ -> new ArrayList<>())
+                  .add(vm));
     }
     fenced.forEach((deployment, vms) -> FenceOverride.unfence(api, deployment, vms));
     try (ProgressPrinter _ = new ProgressPrinter(clusters.terminal(), "starting VMs")) {

@@ -27,10 +27,8 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartDecisio
     for (ForceStartDecision decision : decisions) {
       decision
           .entries()
-          .forEach(
-              one ->
-                  table.row(
-                      decision.at().group().id(), one.vm(), one.action().label, one.reason()));
+          .forEach(one ->
+              table.row(decision.at().group().id(), one.vm(), one.action().label, one.reason()));
     }
     table.lines().forEach(terminal::println);
     terminal.println("");
@@ -57,15 +55,14 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartDecisio
           .ifPresent(
               stage -> stages.computeIfAbsent(stage, _ -> new ArrayList<>()).add(group.id()));
     }
-    stages.forEach(
-        (stage, groups) ->
-            terminal.println(
-                "Plan %s, stage %d (%s): %s"
-                    .formatted(
-                        stage.plan(),
-                        stage.position(),
-                        stage.stage(),
-                        UserText.names(groups, id -> id))));
+    stages.forEach((stage, groups) ->
+        terminal.println(
+            "Plan %s, stage %d (%s): %s"
+                .formatted(
+                    stage.plan(),
+                    stage.position(),
+                    stage.stage(),
+                    UserText.names(groups, id -> id))));
     if (!stages.isEmpty()) {
       terminal.warning(
           "The stages start in order. Their hooks, checks and approvals are skipped, because they need the control plane.");
@@ -96,15 +93,14 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartDecisio
     String group = result.decision().at().group().id();
     result
         .failed()
-        .forEach(
-            (vm, why) ->
-                terminal.failure(
-                    "%s: %s failed to start%s: %s"
-                        .formatted(
-                            group,
-                            vm,
-                            result.halted().containsKey(vm) ? " and was stopped again" : "",
-                            why)));
+        .forEach((vm, why) ->
+            terminal.failure(
+                "%s: %s failed to start%s: %s"
+                    .formatted(
+                        group,
+                        vm,
+                        result.halted().containsKey(vm) ? " and was stopped again" : "",
+                        why)));
     if (!result.waiting().isEmpty()) {
       terminal.failure(
           "%s: not started because they are later in the boot order: %s"
@@ -122,16 +118,14 @@ record ForceStartReport(Terminal terminal, Site survivor, List<ForceStartDecisio
       Group group = result.decision().at().group();
       result
           .halted()
-          .forEach(
-              (vm, node) ->
-                  resources(group, vm)
-                      // They have no quorum to lose.
-                      .filter(resource -> !OperatorModel.owns(resource))
-                      .forEach(
-                          resource ->
-                              lines.add(
-                                  "  on %s: drbdadm primary --force %2$s && drbdadm secondary %2$s"
-                                      .formatted(node, resource))));
+          .forEach((vm, node) ->
+              resources(group, vm)
+                  // They have no quorum to lose.
+                  .filter(resource -> !OperatorModel.owns(resource))
+                  .forEach(resource ->
+                      lines.add(
+                          "  on %s: drbdadm primary --force %2$s && drbdadm secondary %2$s"
+                              .formatted(node, resource))));
     }
     if (!lines.isEmpty()) {
       terminal.warning(

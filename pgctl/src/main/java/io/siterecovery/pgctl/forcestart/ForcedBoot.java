@@ -167,17 +167,16 @@ final class ForcedBoot {
     nodes.keySet().forEach(vm -> halt(api, path(vm)));
     nodes
         .keySet()
-        .removeIf(
-            vm ->
-                new ObjectWatch(api, ResourceKind.VIRTUAL_MACHINE, group.namespace(), vm)
-                    .until(
-                        object ->
-                            !GroupAtSite.isHalted(object)
-                                || object.at("/status/printableStatus").asText().equals("Stopped"),
-                        _ -> {},
-                        HALT_TIMEOUT)
-                    .filter(object -> !GroupAtSite.isHalted(object))
-                    .isPresent());
+        .removeIf(vm ->
+            new ObjectWatch(api, ResourceKind.VIRTUAL_MACHINE, group.namespace(), vm)
+                .until(
+                    object ->
+                        !GroupAtSite.isHalted(object)
+                            || object.at("/status/printableStatus").asText().equals("Stopped"),
+                    _ -> {},
+                    HALT_TIMEOUT)
+                .filter(object -> !GroupAtSite.isHalted(object))
+                .isPresent());
     return nodes;
   }
 
@@ -223,10 +222,9 @@ final class ForcedBoot {
                 instance
                     .at("/status/conditions")
                     .valueStream()
-                    .anyMatch(
-                        c ->
-                            c.path("type").asText().equals("AgentConnected")
-                                && c.path("status").asText().equals("True")),
+                    .anyMatch(c ->
+                        c.path("type").asText().equals("AgentConnected")
+                            && c.path("status").asText().equals("True")),
             _ -> {},
             timeout(vm))
         .isPresent();

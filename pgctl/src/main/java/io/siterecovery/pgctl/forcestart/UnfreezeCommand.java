@@ -81,10 +81,9 @@ public final class UnfreezeCommand implements Callable<Integer> {
     Site quorum =
         clusters
             .site(Site.Role.QUORUM)
-            .orElseThrow(
-                () ->
-                    Failure.configuration(
-                        "unfreeze requires the quorum cluster. Register it with pgctl config add-cluster --role quorum"));
+            .orElseThrow(() ->
+                Failure.configuration(
+                    "unfreeze requires the quorum cluster. Register it with pgctl config add-cluster --role quorum"));
     clusters.useShortTimeout();
     Overview overview = new Overview(ClusterSurvey.of(clusters, clusters.namespace));
     for (ClusterReply reply : overview.replies()) {
@@ -145,21 +144,18 @@ public final class UnfreezeCommand implements Callable<Integer> {
     for (ClusterReply reply : overview.replies()) {
       if (!reply.groups().isEmpty()) {
         GroupAtSite.read(reply.site().api(), reply.groups())
-            .forEach(
-                at ->
-                    groups
-                        .computeIfAbsent(at.group().id(), _ -> new LinkedHashMap<>())
-                        .put(reply.site(), at));
+            .forEach(at ->
+                groups
+                    .computeIfAbsent(at.group().id(), _ -> new LinkedHashMap<>())
+                    .put(reply.site(), at));
       }
     }
     return groups.values().stream()
-        .filter(
-            sites ->
-                sites.values().stream()
-                    .anyMatch(
-                        at ->
-                            FrozenGroups.isFrozen(at.group())
-                                || at.group().names().stream().anyMatch(at::isForced)))
+        .filter(sites ->
+            sites.values().stream()
+                .anyMatch(at ->
+                    FrozenGroups.isFrozen(at.group())
+                        || at.group().names().stream().anyMatch(at::isForced)))
         .toList();
   }
 
@@ -175,15 +171,12 @@ public final class UnfreezeCommand implements Callable<Integer> {
     return overview
         .zone(group)
         .filter(zone -> zone.deployment().equals(adoption.token().deployment()))
-        .map(
-            zone ->
-                quorum
-                    .api()
-                    .get(
-                        ApiServer.path(
-                            ResourceKind.GROUP_OWNERSHIP,
-                            zone.namespace(),
-                            adoption.token().group())))
+        .map(zone ->
+            quorum
+                .api()
+                .get(
+                    ApiServer.path(
+                        ResourceKind.GROUP_OWNERSHIP, zone.namespace(), adoption.token().group())))
         .map(ownership -> new Step(adoption, site, overview.nameFor(group, site), ownership));
   }
 
@@ -199,10 +192,8 @@ public final class UnfreezeCommand implements Callable<Integer> {
     terminal.println("The VMs of these groups will be stopped and fenced at the other site.");
     overview.replies().stream()
         .filter(reply -> reply.failure().isPresent())
-        .forEach(
-            reply ->
-                terminal.warning(
-                    reply.site().name() + " is unreachable. Continue only if it is off."));
+        .forEach(reply ->
+            terminal.warning(reply.site().name() + " is unreachable. Continue only if it is off."));
     // A site that cannot be read may have a newer token. With force-start, the user has already
     // confirmed that it is off.
     boolean isCertain =

@@ -147,23 +147,22 @@ final class GroupLister {
         terminal.failure(e.sentence());
         continue;
       }
-      group.ifPresent(
-          observed -> {
-            new Table("NAME", "STATE", "VMS", "HEALTH", "CURRENT", "SYNC")
-                .row(
-                    observed.name(),
-                    observed.statusValue(ProtectionGroupStatus::state),
-                    "" + observed.size(),
-                    observed.statusValue(ProtectionGroupStatus::replicationHealth),
-                    observed.statusValue(ProtectionGroupStatus::currentState),
-                    observed.statusValue(ProtectionGroupStatus::syncState))
-                .lines()
-                .forEach(terminal::println);
-            for (Group.Vm vm : observed.members()) {
-              rows.computeIfAbsent(vm.name(), _ -> new ArrayList<>())
-                  .add(new String[] {vm.name(), site.name(), vm.state()});
-            }
-          });
+      group.ifPresent(observed -> {
+        new Table("NAME", "STATE", "VMS", "HEALTH", "CURRENT", "SYNC")
+            .row(
+                observed.name(),
+                observed.statusValue(ProtectionGroupStatus::state),
+                "" + observed.size(),
+                observed.statusValue(ProtectionGroupStatus::replicationHealth),
+                observed.statusValue(ProtectionGroupStatus::currentState),
+                observed.statusValue(ProtectionGroupStatus::syncState))
+            .lines()
+            .forEach(terminal::println);
+        for (Group.Vm vm : observed.members()) {
+          rows.computeIfAbsent(vm.name(), _ -> new ArrayList<>())
+              .add(new String[] {vm.name(), site.name(), vm.state()});
+        }
+      });
     }
     rows.values().forEach(sites -> sites.forEach(vms::row));
     terminal.println("VM STATUS:");

@@ -88,12 +88,11 @@ final class ObjectLister {
     Site site = found.isEmpty() ? clusters.sites().getFirst() : found.getFirst().site();
     ApiServer api = site.api();
     new ChangeFeed(terminal, api, layout.kind(), namespace, name)
-        .forEach(
-            object ->
-                terminal.document(
-                    output.format.raw()
-                        ? output.format.of(List.of(object), true)
-                        : table(List.of(new Found(site, object))).lines().getLast()));
+        .forEach(object ->
+            terminal.document(
+                output.format.raw()
+                    ? output.format.of(List.of(object), true)
+                    : table(List.of(new Found(site, object))).lines().getLast()));
   }
 
   private Table table(List<Found> objects) {

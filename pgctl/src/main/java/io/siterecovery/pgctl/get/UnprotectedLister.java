@@ -71,12 +71,11 @@ public final class UnprotectedLister {
     clusters.site(Site.Role.QUORUM).ifPresent(this::readQuorumGroups);
     Map<GroupName, Vm> found =
         new TreeMap<>(Comparator.comparing(GroupName::namespace).thenComparing(GroupName::name));
-    vms.forEach(
-        (site, objects) ->
-            objects.stream()
-                .flatMap(object -> unprotected(site, object).stream())
-                .filter(vm -> name == null || vm.id().name().equals(name))
-                .forEach(vm -> found.merge(vm.id(), vm, UnprotectedLister::merged)));
+    vms.forEach((site, objects) ->
+        objects.stream()
+            .flatMap(object -> unprotected(site, object).stream())
+            .filter(vm -> name == null || vm.id().name().equals(name))
+            .forEach(vm -> found.merge(vm.id(), vm, UnprotectedLister::merged)));
     if (output.format.raw()) {
       terminal.document(output.format.of(found.values().stream().map(Vm::object).toList(), false));
     } else if (!found.isEmpty()) {
@@ -119,15 +118,10 @@ public final class UnprotectedLister {
     try {
       Groups.list(quorum, null).stream()
           .filter(group -> group.activeSite() == null)
-          .forEach(
-              group ->
-                  read(
-                      group,
-                      group
-                          .resource()
-                          .path("spec")
-                          .findPath("namespace")
-                          .asText(group.namespace())));
+          .forEach(group ->
+              read(
+                  group,
+                  group.resource().path("spec").findPath("namespace").asText(group.namespace())));
     } catch (Failure e) {
       // The VMs of such groups are still listed, with the reason NoGroup.
     }
@@ -156,10 +150,8 @@ public final class UnprotectedLister {
 
   private static Table table(Collection<Vm> vms) {
     Table table = new Table("NAMESPACE", "NAME", "CLUSTER", "REASON", "MESSAGE");
-    vms.forEach(
-        vm ->
-            table.row(
-                vm.id().namespace(), vm.id().name(), vm.cluster(), vm.reason(), vm.message()));
+    vms.forEach(vm ->
+        table.row(vm.id().namespace(), vm.id().name(), vm.cluster(), vm.reason(), vm.message()));
     return table;
   }
 }

@@ -224,15 +224,14 @@ public final class AddCommand implements Callable<Integer> {
         && !now.atSites().isEmpty()
         && now.atSites().stream()
             .map(StoredGroup::group)
-            .allMatch(
-                group ->
-                    group.is(Group.SYNCED)
-                        && !group.is(Group.INVALID)
-                        && group.members().stream()
-                            .filter(vm -> !vm.state().equals("Missing"))
-                            .map(Group.Vm::name)
-                            .toList()
-                            .containsAll(vms));
+            .allMatch(group ->
+                group.is(Group.SYNCED)
+                    && !group.is(Group.INVALID)
+                    && group.members().stream()
+                        .filter(vm -> !vm.state().equals("Missing"))
+                        .map(Group.Vm::name)
+                        .toList()
+                        .containsAll(vms));
   }
 
   /** A reason why waiting longer will not help. */

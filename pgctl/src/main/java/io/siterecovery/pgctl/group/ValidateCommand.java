@@ -129,16 +129,15 @@ public final class ValidateCommand implements Callable<Integer> {
   private static void emergency(Terminal terminal, Group group) {
     group
         .condition(Group.EMERGENCY)
-        .ifPresent(
-            ready -> {
-              terminal.println("EMERGENCY:");
-              String line = ready.reason() + ": " + ready.message();
-              switch (ready.reason()) {
-                case "Unattended" -> terminal.success(line);
-                case "NotRecoverable" -> terminal.failure(line);
-                default -> terminal.warning(line);
-              }
-            });
+        .ifPresent(ready -> {
+          terminal.println("EMERGENCY:");
+          String line = ready.reason() + ": " + ready.message();
+          switch (ready.reason()) {
+            case "Unattended" -> terminal.success(line);
+            case "NotRecoverable" -> terminal.failure(line);
+            default -> terminal.warning(line);
+          }
+        });
     if (group.isFalse(Group.STANDBY_LOSS)) {
       group
           .condition(Group.STANDBY_LOSS)

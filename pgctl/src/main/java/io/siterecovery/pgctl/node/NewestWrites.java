@@ -29,15 +29,13 @@ record NewestWrites(String node, Set<String> site, List<Replica> replicas) {
    */
   List<String> warnings(Group group, boolean isStale) {
     return orEmpty(group.status().virtualMachines()).stream()
-        .flatMap(
-            vm ->
-                orEmpty(vm.volumes()).stream()
-                    .filter(this::isLastAtSite)
-                    .filter(volume -> isStale || !isElsewhere(vm, volume)))
-        .map(
-            volume ->
-                "%s may have writes to PVC %s/%s that the other site lacks"
-                    .formatted(node, group.namespace(), volume.pvc()))
+        .flatMap(vm ->
+            orEmpty(vm.volumes()).stream()
+                .filter(this::isLastAtSite)
+                .filter(volume -> isStale || !isElsewhere(vm, volume)))
+        .map(volume ->
+            "%s may have writes to PVC %s/%s that the other site lacks"
+                .formatted(node, group.namespace(), volume.pvc()))
         .distinct()
         .toList();
   }

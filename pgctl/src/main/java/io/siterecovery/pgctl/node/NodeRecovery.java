@@ -36,14 +36,12 @@ record NodeRecovery(Site site, List<DownNode> restarts, List<DownNode> failovers
     List<DownNode> named = all.stream().filter(one -> nodes.contains(one.name())).toList();
     List<Site> sites =
         named.stream()
-            .map(
-                one ->
-                    one.cluster(overview)
-                        .orElseThrow(
-                            () ->
-                                Failure.configuration(
-                                    "%s belongs to %s. Register that cluster with pgctl config add-cluster"
-                                        .formatted(one.name(), one.site()))))
+            .map(one ->
+                one.cluster(overview)
+                    .orElseThrow(() ->
+                        Failure.configuration(
+                            "%s belongs to %s. Register that cluster with pgctl config add-cluster"
+                                .formatted(one.name(), one.site()))))
             .distinct()
             .toList();
     if (sites.size() > 1) {
@@ -59,10 +57,8 @@ record NodeRecovery(Site site, List<DownNode> restarts, List<DownNode> failovers
     requireAll(
         nodes,
         all.stream()
-            .filter(
-                one ->
-                    leaving.contains(one.group().id())
-                        && one.site().equals(one.group().activeSite()))
+            .filter(one ->
+                leaving.contains(one.group().id()) && one.site().equals(one.group().activeSite()))
             .toList());
     return new NodeRecovery(
         site,

@@ -102,11 +102,10 @@ final class RecoverNodeCommand implements Callable<Integer> {
             : clusters
                 .site(to)
                 .filter(Site::hasWorkloads)
-                .orElseThrow(
-                    () ->
-                        new UsageError(
-                            "--to must be a workload cluster, not "
-                                + Failure.quoted(String.valueOf(to))));
+                .orElseThrow(() ->
+                    new UsageError(
+                        "--to must be a workload cluster, not "
+                            + Failure.quoted(String.valueOf(to))));
     Overview overview = new Overview(ClusterSurvey.of(clusters, clusters.namespace));
     NodeRecovery plan = NodeRecovery.of(overview, nodes, target);
     if (plan.vms() == 0) {
@@ -125,10 +124,9 @@ final class RecoverNodeCommand implements Callable<Integer> {
             .collect(Collectors.toSet());
     if (!plan.restarts().isEmpty()) {
       refusal(dead, exempt)
-          .ifPresent(
-              why -> {
-                throw new Failure(Failure.Kind.REFUSED, "nothing was changed: " + why);
-              });
+          .ifPresent(why -> {
+            throw new Failure(Failure.Kind.REFUSED, "nothing was changed: " + why);
+          });
     }
     if (dryRun) {
       return plan.failovers().isEmpty() ? 0 : failover(plan).run();
@@ -175,19 +173,17 @@ final class RecoverNodeCommand implements Callable<Integer> {
   private void print(NodeRecovery plan, List<Risk> accepted, Terminal terminal) {
     Table table = new Table("GROUP", "VMS DOWN", "ACTION");
     plan.restarts()
-        .forEach(
-            one ->
-                table.row(
-                    one.group().id(),
-                    UserText.names(one.finding().subjects(), Finding.Subject::name),
-                    "restart on " + plan.site().name()));
+        .forEach(one ->
+            table.row(
+                one.group().id(),
+                UserText.names(one.finding().subjects(), Finding.Subject::name),
+                "restart on " + plan.site().name()));
     plan.failovers()
-        .forEach(
-            one ->
-                table.row(
-                    one.group().id(),
-                    UserText.names(one.finding().subjects(), Finding.Subject::name),
-                    "fail over the whole group"));
+        .forEach(one ->
+            table.row(
+                one.group().id(),
+                UserText.names(one.finding().subjects(), Finding.Subject::name),
+                "fail over the whole group"));
     table.lines().forEach(terminal::println);
     Stream.concat(
             Stream.concat(plan.restarts().stream(), plan.failovers().stream())

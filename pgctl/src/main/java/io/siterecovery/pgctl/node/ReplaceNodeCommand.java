@@ -97,12 +97,10 @@ final class ReplaceNodeCommand implements Callable<Integer> {
     }
     Set<String> site = ReplicaRepair.nodesOf(node.site().api());
     ReplicaChanges changes =
-        repair.explained(
-            () ->
-                repair.plan(
-                    replicas ->
-                        ReplicaChanges.replacing(
-                            name, site, protectedResources(overview, node.site()), replicas)));
+        repair.explained(() ->
+            repair.plan(replicas ->
+                ReplicaChanges.replacing(
+                    name, site, protectedResources(overview, node.site()), replicas)));
     if (changes.isEmpty() && reported.isEmpty()) {
       terminal.success(
           "Nothing to do: LINSTOR has no replicas on %s, and %s lacks none"
@@ -153,19 +151,17 @@ final class ReplaceNodeCommand implements Callable<Integer> {
         .flatMap(one -> one.cluster(overview).stream())
         .map(site -> new DeadNode(site, name))
         .findFirst()
-        .or(
-            () ->
-                overview.replies().stream()
-                    .filter(reply -> reply.site().hasWorkloads() && reply.failure().isEmpty())
-                    .map(reply -> new DeadNode(reply.site(), name))
-                    .filter(node -> node.read().isPresent())
-                    .findFirst())
-        .orElseThrow(
-            () ->
-                new Failure(
-                    Failure.Kind.NOT_FOUND,
-                    "no reachable site has a node %s. To see what is down, run: pgctl status"
-                        .formatted(Failure.quoted(name))));
+        .or(() ->
+            overview.replies().stream()
+                .filter(reply -> reply.site().hasWorkloads() && reply.failure().isEmpty())
+                .map(reply -> new DeadNode(reply.site(), name))
+                .filter(node -> node.read().isPresent())
+                .findFirst())
+        .orElseThrow(() ->
+            new Failure(
+                Failure.Kind.NOT_FOUND,
+                "no reachable site has a node %s. To see what is down, run: pgctl status"
+                    .formatted(Failure.quoted(name))));
   }
 
   /**
@@ -184,11 +180,10 @@ final class ReplaceNodeCommand implements Callable<Integer> {
     return zones.stream()
         .filter(zone -> !zone.usesOperator())
         .findFirst()
-        .orElseThrow(
-            () ->
-                Failure.configuration(
-                    "you can read no deployment that uses LINSTOR on %s. Register the quorum cluster with pgctl config add-cluster"
-                        .formatted(site.name())));
+        .orElseThrow(() ->
+            Failure.configuration(
+                "you can read no deployment that uses LINSTOR on %s. Register the quorum cluster with pgctl config add-cluster"
+                    .formatted(site.name())));
   }
 
   private static Set<String> protectedResources(Overview overview, Site site) {

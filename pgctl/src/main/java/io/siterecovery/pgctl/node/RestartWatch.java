@@ -100,11 +100,10 @@ record RestartWatch(NodeRecovery plan, List<String> nodes, boolean isSiteChosen)
   /** A finding lists only the first of its VMs, so it must be gone too. */
   private boolean isBack(Group group, Set<String> vms) {
     return group.findings().stream()
-            .noneMatch(
-                one ->
-                    one.severity().equals(Finding.CRITICAL)
-                        && one.about() != null
-                        && nodes.contains(one.about().name()))
+            .noneMatch(one ->
+                one.severity().equals(Finding.CRITICAL)
+                    && one.about() != null
+                    && nodes.contains(one.about().name()))
         && Stream.ofNullable(group.status().virtualMachines())
             .flatMap(List::stream)
             .filter(vm -> vms.contains(vm.name()))

@@ -46,12 +46,11 @@ public final class CommandPrompt {
 
   private void read(ChangeFeed feed, Predicate<JsonNode> selected) {
     try {
-      feed.forEach(
-          failover -> {
-            if (selected.test(failover)) {
-              ResourceJson.status(failover, FailoverStatus.class).ifPresent(this::accept);
-            }
-          });
+      feed.forEach(failover -> {
+        if (selected.test(failover)) {
+          ResourceJson.status(failover, FailoverStatus.class).ifPresent(this::accept);
+        }
+      });
     } catch (Failure e) {
       terminal.warning("Manual DRBD commands cannot be shown here: " + e.sentence());
     }

@@ -31,9 +31,8 @@ public final class ControlPlaneCheck {
       // The control plane may work although the quorum cluster rejects pgctl.
       return Optional.of(e)
           .filter(why -> why.kind() == Failure.Kind.UNREACHABLE)
-          .map(
-              why ->
-                  failure("the quorum cluster is unreachable: " + why.sentence(), "pgctl status"));
+          .map(why ->
+              failure("the quorum cluster is unreachable: " + why.sentence(), "pgctl status"));
     }
   }
 
@@ -57,21 +56,16 @@ public final class ControlPlaneCheck {
             role == Site.Role.PRIMARY
                 ? ZoneConditions.PRIMARY_CREDENTIAL
                 : ZoneConditions.DR_CREDENTIAL)
-        .map(
-            rejected ->
-                failure(
-                    "deployment %s: %s"
-                        .formatted(
-                            zone.deployment(), rejected.message().lines().findFirst().orElse("")),
-                    replaceCredential(zone.deployment(), role.value())))
-        .or(
-            () ->
-                zone.failing(ZoneConditions.KAFKA)
-                    .map(
-                        kafka ->
-                            failure(
-                                ZoneConditions.kafkaFinding(kafka).message(),
-                                "pgctl explain kafka")));
+        .map(rejected ->
+            failure(
+                "deployment %s: %s"
+                    .formatted(
+                        zone.deployment(), rejected.message().lines().findFirst().orElse("")),
+                replaceCredential(zone.deployment(), role.value())))
+        .or(() ->
+            zone.failing(ZoneConditions.KAFKA)
+                .map(kafka ->
+                    failure(ZoneConditions.kafkaFinding(kafka).message(), "pgctl explain kafka")));
   }
 
   private static Site.Role role(Zone zone, Site site) {

@@ -59,17 +59,13 @@ public record FailoverLocation(
     Optional<Site> targetSite = clusters.site(target);
     List<Site> sites =
         clusters.sites().stream()
-            .filter(
-                site ->
-                    clusters.deployment == null
-                        || site.role() == Site.Role.QUORUM
-                        || site.role() == Site.Role.GIVEN)
+            .filter(site ->
+                clusters.deployment == null
+                    || site.role() == Site.Role.QUORUM
+                    || site.role() == Site.Role.GIVEN)
             .sorted(
-                Comparator.comparingInt(
-                    site ->
-                        targetSite.filter(site::equals).isPresent()
-                            ? 0
-                            : site.hasWorkloads() ? 1 : 2))
+                Comparator.comparingInt(site ->
+                    targetSite.filter(site::equals).isPresent() ? 0 : site.hasWorkloads() ? 1 : 2))
             .toList();
     if (sites.isEmpty()) {
       throw Failure.configuration(
@@ -217,13 +213,12 @@ public record FailoverLocation(
       cause = handled.get() ? Optional.empty() : ControlPlaneCheck.cause(clusters, this);
     }
     deleteDryRun(dryRun);
-    throw cause.orElseGet(
-        () ->
-            new Failure(
-                Failure.Kind.UNREACHABLE,
-                "nothing was changed: the control plane did not respond within "
-                    + seconds
-                    + " s. For details, run: pgctl status"));
+    throw cause.orElseGet(() ->
+        new Failure(
+            Failure.Kind.UNREACHABLE,
+            "nothing was changed: the control plane did not respond within "
+                + seconds
+                + " s. For details, run: pgctl status"));
   }
 
   public FailoverWatch watch(String failover) {

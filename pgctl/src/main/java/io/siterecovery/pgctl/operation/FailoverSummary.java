@@ -105,12 +105,9 @@ public final class FailoverSummary {
     if (!left.isEmpty() && !vms.isEmpty()) {
       terminal.failure("%d of %d VMs will not be recovered".formatted(left.size(), vms.size()));
     }
-    left.forEach(
-        vm ->
-            terminal.warning(
-                vm.name()
-                    + " cannot be recovered and will be stopped at both sites: "
-                    + reason(vm)));
+    left.forEach(vm ->
+        terminal.warning(
+            vm.name() + " cannot be recovered and will be stopped at both sites: " + reason(vm)));
     warn(terminal, group.namespace(), vms);
   }
 

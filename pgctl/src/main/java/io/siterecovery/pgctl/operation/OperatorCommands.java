@@ -18,11 +18,10 @@ public record OperatorCommands(List<ManualCommand> commands) {
   public static OperatorCommands of(FailoverStatus status) {
     return new OperatorCommands(
         Optional.ofNullable(status.manualCommands())
-            .or(
-                () ->
-                    Optional.ofNullable(status.operation())
-                        .map(FailoverStatus.Operation::commands)
-                        .map(entries -> entries.stream().map(ManualCommand::ofEntry).toList()))
+            .or(() ->
+                Optional.ofNullable(status.operation())
+                    .map(FailoverStatus.Operation::commands)
+                    .map(entries -> entries.stream().map(ManualCommand::ofEntry).toList()))
             .orElse(List.of()));
   }
 

@@ -20,15 +20,12 @@ public final class StatusTrust {
     try {
       List<Zone> zones =
           clusters.site(Site.Role.QUORUM).stream()
-              .flatMap(
-                  quorum ->
-                      quorum.api().list(ResourceKind.PROTECTION_ZONE, null).stream()
-                          .map(zone -> new Zone(zone, quorum.api().now())))
-              .filter(
-                  zone ->
-                      zone.covers(group.namespace())
-                          && zone.sites().stream()
-                              .anyMatch(site -> site.equals(group.activeSite())))
+              .flatMap(quorum ->
+                  quorum.api().list(ResourceKind.PROTECTION_ZONE, null).stream()
+                      .map(zone -> new Zone(zone, quorum.api().now())))
+              .filter(zone ->
+                  zone.covers(group.namespace())
+                      && zone.sites().stream().anyMatch(site -> site.equals(group.activeSite())))
               .toList();
       return zones.stream()
           .flatMap(zone -> zone.staleSince().stream())

@@ -97,15 +97,14 @@ public record VmPreview(
     if (Outcome.isCompleted(dryRun)) {
       return Outcome.notRecovered(dryRun).stream()
           .filter(vm -> vm.name().equals(name))
-          .map(
-              vm ->
-                  new VmPreview(
-                      name,
-                      Kind.BLOCKED,
-                      false,
-                      Objects.requireNonNullElse(vm.reason(), ""),
-                      "",
-                      List.of()))
+          .map(vm ->
+              new VmPreview(
+                  name,
+                  Kind.BLOCKED,
+                  false,
+                  Objects.requireNonNullElse(vm.reason(), ""),
+                  "",
+                  List.of()))
           .findFirst()
           .orElse(new VmPreview(name, Kind.READY));
     }

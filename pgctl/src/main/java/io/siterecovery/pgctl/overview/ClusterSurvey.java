@@ -55,15 +55,14 @@ public final class ClusterSurvey {
     /** The value of the API column in {@code pgctl status}. */
     public String access() {
       return failure
-          .map(
-              why ->
-                  switch (why.kind()) {
-                    case UNREACHABLE -> "Unreachable";
-                    case UNAUTHORIZED -> "Unauthorized";
-                    case FORBIDDEN -> "Forbidden";
-                    case CONFIGURATION -> "NotConfigured";
-                    case NOT_FOUND, ALREADY_EXISTS, CONFLICT, EXPIRED, REFUSED -> "RequestFailed";
-                  })
+          .map(why ->
+              switch (why.kind()) {
+                case UNREACHABLE -> "Unreachable";
+                case UNAUTHORIZED -> "Unauthorized";
+                case FORBIDDEN -> "Forbidden";
+                case CONFIGURATION -> "NotConfigured";
+                case NOT_FOUND, ALREADY_EXISTS, CONFLICT, EXPIRED, REFUSED -> "RequestFailed";
+              })
           .orElse("Reachable");
     }
   }
@@ -134,14 +133,13 @@ public final class ClusterSurvey {
   private static List<Callable<ClusterReply>> tasks(
       List<Site> sites, Function<Site, ClusterReply> query, Consumer<Site> onReply) {
     return sites.stream()
-        .map(
-            site ->
-                (Callable<ClusterReply>)
-                    () -> {
-                      ClusterReply reply = query.apply(site);
-                      onReply.accept(site);
-                      return reply;
-                    })
+        .map(site ->
+            (Callable<ClusterReply>)
+                () -> {
+                  ClusterReply reply = query.apply(site);
+                  onReply.accept(site);
+                  return reply;
+                })
         .toList();
   }
 

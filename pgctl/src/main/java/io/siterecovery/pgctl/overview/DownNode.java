@@ -22,26 +22,20 @@ public record DownNode(String name, String site, Group group, Finding finding) {
 
   public static Stream<DownNode> of(Group group) {
     return group.findings().stream()
-        .flatMap(
-            finding ->
-                siteOf(finding)
-                    .map(
-                        site ->
-                            new DownNode(
-                                Objects.requireNonNull(finding.about()).name(),
-                                site,
-                                group,
-                                finding))
-                    .stream());
+        .flatMap(finding ->
+            siteOf(finding)
+                .map(site ->
+                    new DownNode(
+                        Objects.requireNonNull(finding.about()).name(), site, group, finding))
+                .stream());
   }
 
   /** Empty unless the finding offers to recover or replace a node. */
   public static Optional<String> siteOf(Finding finding) {
     return Optional.ofNullable(finding.action())
-        .filter(
-            action ->
-                Set.of(Finding.Action.RECOVER_NODE, Finding.Action.REPLACE_NODE)
-                    .contains(action.type()))
+        .filter(action ->
+            Set.of(Finding.Action.RECOVER_NODE, Finding.Action.REPLACE_NODE)
+                .contains(action.type()))
         .map(Finding.Action::name);
   }
 
@@ -57,12 +51,11 @@ public record DownNode(String name, String site, Group group, Finding finding) {
   public Optional<Site> cluster(Overview overview) {
     return overview.replies().stream()
         .map(ClusterSurvey.ClusterReply::site)
-        .filter(
-            one ->
-                one.hasWorkloads()
-                    && (one.role() == Site.Role.GIVEN
-                        ? group.isActiveHere() == site.equals(group.activeSite())
-                        : overview.nameFor(group, one).equals(site)))
+        .filter(one ->
+            one.hasWorkloads()
+                && (one.role() == Site.Role.GIVEN
+                    ? group.isActiveHere() == site.equals(group.activeSite())
+                    : overview.nameFor(group, one).equals(site)))
         .findFirst();
   }
 

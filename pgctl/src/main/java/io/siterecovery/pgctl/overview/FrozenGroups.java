@@ -29,14 +29,12 @@ public final class FrozenGroups {
     vms.forEach(vm -> byId.put(vm.path("namespace").asText() + "/" + vm.path("name").asText(), vm));
     List<Group> frozen =
         groups.stream()
-            .filter(
-                group ->
-                    isFrozen(group)
-                        || group.names().stream()
-                            .flatMap(
-                                vm -> Stream.ofNullable(byId.get(group.namespace() + "/" + vm)))
-                            .flatMap(vm -> GroupTokens.of(vm, group).stream())
-                            .anyMatch(token -> GroupTokens.isForced(token, group)))
+            .filter(group ->
+                isFrozen(group)
+                    || group.names().stream()
+                        .flatMap(vm -> Stream.ofNullable(byId.get(group.namespace() + "/" + vm)))
+                        .flatMap(vm -> GroupTokens.of(vm, group).stream())
+                        .anyMatch(token -> GroupTokens.isForced(token, group)))
             .toList();
     Map<String, Group> corrected = new HashMap<>();
     try {

@@ -41,10 +41,8 @@ public final class Overview {
     // The quorum cluster also lists the failovers of unrelated deployments.
     this.openFailovers =
         open.values().stream()
-            .filter(
-                failover ->
-                    failover.site().hasWorkloads()
-                        || found.containsKey(failover.group().toString()))
+            .filter(failover ->
+                failover.site().hasWorkloads() || found.containsKey(failover.group().toString()))
             .toList();
   }
 
@@ -127,13 +125,12 @@ public final class Overview {
   public Optional<String> primary(Group group) {
     return zone(group)
         .map(Zone::primary)
-        .or(
-            () ->
-                replies.stream()
-                    .map(ClusterReply::site)
-                    .filter(site -> site.role() == Site.Role.PRIMARY)
-                    .map(Site::name)
-                    .findFirst());
+        .or(() ->
+            replies.stream()
+                .map(ClusterReply::site)
+                .filter(site -> site.role() == Site.Role.PRIMARY)
+                .map(Site::name)
+                .findFirst());
   }
 
   /** True if the group's active site is known and is not its primary site. */

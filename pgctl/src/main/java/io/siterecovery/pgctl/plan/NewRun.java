@@ -77,25 +77,21 @@ final class NewRun {
   /** The other site than the target, if it is down. */
   Optional<String> lostSite(JsonNode found, String to) {
     return zone(found)
-        .flatMap(
-            one ->
-                one.sites().stream()
-                    .filter(site -> !site.equals(to) && one.isDown(site))
-                    .findFirst());
+        .flatMap(one ->
+            one.sites().stream().filter(site -> !site.equals(to) && one.isDown(site)).findFirst());
   }
 
   /** Says whom the run will wait for, while its VMs are still running. */
   void previewApprovals(JsonNode found, String type, String to) {
     StoredPlan.of(found).stream()
         .flatMap(stored -> stored.approvals(type, to).stream())
-        .forEach(
-            approval ->
-                options
-                    .clusters
-                    .terminal()
-                    .warning(
-                        "The run will wait for "
-                            + RunAdvice.awaited(approval, options.quorum().user())));
+        .forEach(approval ->
+            options
+                .clusters
+                .terminal()
+                .warning(
+                    "The run will wait for "
+                        + RunAdvice.awaited(approval, options.quorum().user())));
   }
 
   private Optional<Zone> zone(JsonNode found) {

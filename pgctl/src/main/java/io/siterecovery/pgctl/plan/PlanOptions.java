@@ -47,10 +47,9 @@ public final class PlanOptions {
         .site(Site.Role.QUORUM)
         .or(() -> clusters.site(Site.Role.GIVEN))
         .or(() -> clusters.site(Site.Role.DR))
-        .orElseThrow(
-            () ->
-                Failure.configuration(
-                    "plans are stored on the quorum cluster. Register it with pgctl config add-cluster --role quorum"))
+        .orElseThrow(() ->
+            Failure.configuration(
+                "plans are stored on the quorum cluster. Register it with pgctl config add-cluster --role quorum"))
         .api();
   }
 
@@ -99,12 +98,11 @@ public final class PlanOptions {
         String home =
             Optional.ofNullable(api.access().getNamespace())
                 .filter(namespace -> namespace.startsWith("dr-"))
-                .orElseThrow(
-                    () ->
-                        new Failure(
-                            e.kind(),
-                            "you may not list %ss in all deployments. Select yours with --deployment NAME"
-                                .formatted(kind.kind())));
+                .orElseThrow(() ->
+                    new Failure(
+                        e.kind(),
+                        "you may not list %ss in all deployments. Select yours with --deployment NAME"
+                            .formatted(kind.kind())));
         return items.apply(ApiServer.path(kind, home));
       }
     } catch (Failure e) {
@@ -123,10 +121,9 @@ public final class PlanOptions {
   private List<JsonNode> own(List<JsonNode> objects) {
     List<String> own =
         zones(null).stream()
-            .filter(
-                zone ->
-                    clusters.workloads().stream()
-                        .anyMatch(site -> site.role() != Site.Role.GIVEN && zone.names(site)))
+            .filter(zone ->
+                clusters.workloads().stream()
+                    .anyMatch(site -> site.role() != Site.Role.GIVEN && zone.names(site)))
             .map(Zone::deployment)
             .toList();
     return objects.stream()

@@ -54,11 +54,10 @@ final class PlanTestCommand implements Callable<Integer> {
     List<String> skipped =
         LenientRecords.spec(plan, RecoveryPlanSpec.class)
             .steps()
-            .filter(
-                step ->
-                    step.approval() != null
-                        && (step.when() == null
-                            || !orEmpty(step.when().types()).contains(RecoveryRunSpec.TEST)))
+            .filter(step ->
+                step.approval() != null
+                    && (step.when() == null
+                        || !orEmpty(step.when().types()).contains(RecoveryRunSpec.TEST)))
             .map(RecoveryPlanSpec.Step::name)
             .toList();
     if (!skipped.isEmpty()) {

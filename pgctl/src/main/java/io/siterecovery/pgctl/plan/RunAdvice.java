@@ -82,14 +82,11 @@ public final class RunAdvice {
         .findFirst()
         .filter(awaited -> awaited.actions().contains(RecoveryDecisionSpec.Action.APPROVE))
         .map(RecoveryRunStatus.Awaited::approvers)
-        .filter(
-            users ->
-                !users.isEmpty()
-                    && run.api().user().filter(user -> !users.contains(user)).isPresent())
-        .map(
-            users ->
-                "  You cannot approve or reject this. Ask %s to run:"
-                    .formatted(UserText.line(String.join(" or ", users))));
+        .filter(users ->
+            !users.isEmpty() && run.api().user().filter(user -> !users.contains(user)).isPresent())
+        .map(users ->
+            "  You cannot approve or reject this. Ask %s to run:"
+                .formatted(UserText.line(String.join(" or ", users))));
   }
 
   /** The measured recovery time against the objective; empty if the run did not measure it. */
@@ -97,17 +94,15 @@ public final class RunAdvice {
     Optional<Integer> objective =
         Optional.ofNullable(status.plan()).map(plan -> plan.resolved().rtoSeconds());
     return Optional.ofNullable(status.rtoSeconds())
-        .map(
-            seconds ->
-                "Recovery time: "
-                    + ReportPage.duration(seconds)
-                    + objective
-                        .map(
-                            limit ->
-                                (seconds <= limit ? ", within" : ", over")
-                                    + " the objective of "
-                                    + ReportPage.duration(limit))
-                        .orElse(""));
+        .map(seconds ->
+            "Recovery time: "
+                + ReportPage.duration(seconds)
+                + objective
+                    .map(limit ->
+                        (seconds <= limit ? ", within" : ", over")
+                            + " the objective of "
+                            + ReportPage.duration(limit))
+                    .orElse(""));
   }
 
   private RunAdvice() {}

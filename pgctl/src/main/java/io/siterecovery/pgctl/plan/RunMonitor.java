@@ -41,11 +41,10 @@ final class RunMonitor {
     Terminal terminal = clusters.terminal();
     String resume = "  Watch it:  " + run.command(clusters, "watch", "");
     try (ProgressPrinter printer = new ProgressPrinter(terminal)) {
-      printer.onInterrupt(
-          () -> {
-            terminal.warning("Interrupted, but the run continues");
-            terminal.println(resume);
-          });
+      printer.onInterrupt(() -> {
+        terminal.warning("Interrupted, but the run continues");
+        terminal.println(resume);
+      });
       Timeline timeline = new Timeline(printer, run.name(), run.spec());
       CommandPrompt prompt = new CommandPrompt(printer);
       run.until(

@@ -59,13 +59,11 @@ record ClosedGuard(
 
   private static List<String> booted(List<JsonNode> nodes, StartGuard guard) {
     return nodes.stream()
-        .filter(
-            node -> {
-              String boot = node.at("/status/nodeInfo/bootID").asText();
-              String manual =
-                  node.at("/metadata/annotations").path(ApiGroups.DRBD_RELEASE).asText();
-              return !guard.boots().contains(boot) && !manual.contains(boot);
-            })
+        .filter(node -> {
+          String boot = node.at("/status/nodeInfo/bootID").asText();
+          String manual = node.at("/metadata/annotations").path(ApiGroups.DRBD_RELEASE).asText();
+          return !guard.boots().contains(boot) && !manual.contains(boot);
+        })
         .map(node -> node.at("/metadata/name").asText())
         .toList();
   }

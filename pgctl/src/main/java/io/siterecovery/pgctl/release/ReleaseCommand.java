@@ -72,14 +72,13 @@ public final class ReleaseCommand implements Callable<Integer> {
         clusters
             .site(cluster)
             .filter(Site::hasWorkloads)
-            .orElseThrow(
-                () ->
-                    new UsageError(
-                        "CLUSTER must be %s, not %s"
-                            .formatted(
-                                String.join(
-                                    " or ", clusters.workloads().stream().map(Site::name).toList()),
-                                Failure.quoted(cluster))));
+            .orElseThrow(() ->
+                new UsageError(
+                    "CLUSTER must be %s, not %s"
+                        .formatted(
+                            String.join(
+                                " or ", clusters.workloads().stream().map(Site::name).toList()),
+                            Failure.quoted(cluster))));
     Terminal terminal = clusters.terminal();
     List<ClosedGuard> guards = ClosedGuard.at(site.api(), clusters.namespace);
     if (guards.isEmpty()) {
@@ -122,10 +121,9 @@ public final class ReleaseCommand implements Callable<Integer> {
                   UserText.names(released, vm -> vm)));
     }
     holds.keySet().retainAll(evidence.here().vms().keySet());
-    holds.forEach(
-        (vm, hold) ->
-            terminal.failure(
-                "%s/%s stays held, because %s".formatted(closed.namespace(), vm, hold.why())));
+    holds.forEach((vm, hold) ->
+        terminal.failure(
+            "%s/%s stays held, because %s".formatted(closed.namespace(), vm, hold.why())));
     return List.copyOf(holds.values());
   }
 
@@ -164,11 +162,10 @@ public final class ReleaseCommand implements Callable<Integer> {
     Optional<Zone> zone =
         overview.zones().stream()
             .filter(one -> one.deployment().equals(guard.deployment()) && one.names(site))
-            .filter(
-                one ->
-                    other.isPresent()
-                        || one.findings().stream()
-                            .noneMatch(f -> f.reason().equals(DirectRelease.FROZEN)))
+            .filter(one ->
+                other.isPresent()
+                    || one.findings().stream()
+                        .noneMatch(f -> f.reason().equals(DirectRelease.FROZEN)))
             .findFirst();
     return new DirectRelease(
         guard.deployment(),
@@ -191,14 +188,11 @@ public final class ReleaseCommand implements Callable<Integer> {
     return overview.replies().stream()
         .filter(reply -> reply.zones().contains(zone))
         .findFirst()
-        .map(
-            quorum ->
-                quorum.site().api().list(ResourceKind.GROUP_OWNERSHIP, zone.namespace()).stream()
-                    .map(
-                        stored ->
-                            ResourceJson.read(
-                                "spec", stored.path("spec"), GroupOwnershipSpec.class))
-                    .filter(ownership -> ownership.namespace().equals(namespace))
-                    .toList());
+        .map(quorum ->
+            quorum.site().api().list(ResourceKind.GROUP_OWNERSHIP, zone.namespace()).stream()
+                .map(stored ->
+                    ResourceJson.read("spec", stored.path("spec"), GroupOwnershipSpec.class))
+                .filter(ownership -> ownership.namespace().equals(namespace))
+                .toList());
   }
 }

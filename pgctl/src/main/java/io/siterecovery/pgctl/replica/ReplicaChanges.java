@@ -60,30 +60,26 @@ public record ReplicaChanges(
     List<Creation> creations = new ArrayList<>();
     replicas.stream()
         .collect(Collectors.groupingBy(Replica::resource, TreeMap::new, Collectors.toList()))
-        .forEach(
-            (resource, all) -> {
-              Optional<Replica> source =
-                  all.stream()
-                      .filter(one -> one.isUsable() && !one.node().equals(node))
-                      .findFirst();
-              Optional<Replica> lost =
-                  all.stream().filter(one -> one.hasDisk() && one.node().equals(node)).findFirst();
-              boolean isMissing =
-                  protectedResources.contains(resource)
-                      && all.stream()
-                          .noneMatch(one -> one.isInService() && site.contains(one.node()));
-              if (source.isPresent() && (lost.isPresent() || isMissing)) {
-                // A VM that has restarted without a disk gets one on its new node.
-                String preferred =
-                    all.stream()
-                        .filter(one -> one.inUse() && !one.hasDisk() && site.contains(one.node()))
-                        .map(Replica::node)
-                        .findFirst()
-                        .orElse(node);
-                String pool = lost.orElse(source.get()).pool();
-                creations.add(new Creation(preferred, resource, pool.isEmpty() ? null : pool));
-              }
-            });
+        .forEach((resource, all) -> {
+          Optional<Replica> source =
+              all.stream().filter(one -> one.isUsable() && !one.node().equals(node)).findFirst();
+          Optional<Replica> lost =
+              all.stream().filter(one -> one.hasDisk() && one.node().equals(node)).findFirst();
+          boolean isMissing =
+              protectedResources.contains(resource)
+                  && all.stream().noneMatch(one -> one.isInService() && site.contains(one.node()));
+          if (source.isPresent() && (lost.isPresent() || isMissing)) {
+            // A VM that has restarted without a disk gets one on its new node.
+            String preferred =
+                all.stream()
+                    .filter(one -> one.inUse() && !one.hasDisk() && site.contains(one.node()))
+                    .map(Replica::node)
+                    .findFirst()
+                    .orElse(node);
+            String pool = lost.orElse(source.get()).pool();
+            creations.add(new Creation(preferred, resource, pool.isEmpty() ? null : pool));
+          }
+        });
     return new ReplicaChanges(isKnown ? List.of(node) : List.of(), creations, replicas);
   }
 
@@ -122,13 +118,11 @@ public record ReplicaChanges(
     return new ReplicaChanges(
         listed.lostNodes,
         creations.stream()
-            .filter(
-                creation ->
-                    listed
-                        .remaining(creation.resource)
-                        .filter(Replica::isInService)
-                        .noneMatch(
-                            replica -> sameSite.apply(creation.node).contains(replica.node())))
+            .filter(creation ->
+                listed
+                    .remaining(creation.resource)
+                    .filter(Replica::isInService)
+                    .noneMatch(replica -> sameSite.apply(creation.node).contains(replica.node())))
             .toList(),
         replicas);
   }
@@ -153,19 +147,17 @@ public record ReplicaChanges(
           pools.stream()
               .filter(pool -> sameSite.apply(wanted.node).contains(pool.node()))
               .filter(pool -> wanted.pool == null || wanted.pool.equals(pool.name()))
-              .filter(
-                  pool ->
-                      remaining(wanted.resource)
-                          .noneMatch(replica -> replica.node().equals(pool.node())))
+              .filter(pool ->
+                  remaining(wanted.resource)
+                      .noneMatch(replica -> replica.node().equals(pool.node())))
               .filter(pool -> free.getOrDefault(pool, 0L) > needed)
               .max(
                   Comparator.comparing((Pool pool) -> pool.node().equals(preferred))
                       .thenComparing(pool -> free.getOrDefault(pool, 0L)));
-      best.ifPresent(
-          pool -> {
-            free.merge(pool, -needed, Long::sum);
-            substitutes.put(wanted.node, pool.node());
-          });
+      best.ifPresent(pool -> {
+        free.merge(pool, -needed, Long::sum);
+        substitutes.put(wanted.node, pool.node());
+      });
       placed.put(wanted, best.map(pool -> new Creation(pool.node(), wanted.resource, pool.name())));
     }
     return placed;
@@ -236,10 +228,9 @@ public record ReplicaChanges(
 
   private Stream<Replica> remaining(String resource) {
     return replicas.stream()
-        .filter(
-            replica ->
-                replica.resource().equals(resource)
-                    && replica.hasDisk()
-                    && !lostNodes.contains(replica.node()));
+        .filter(replica ->
+            replica.resource().equals(resource)
+                && replica.hasDisk()
+                && !lostNodes.contains(replica.node()));
   }
 }

@@ -83,22 +83,20 @@ public final class ReplicaRepair {
     Terminal terminal = clusters.terminal();
     changes
         .lostNodes()
-        .forEach(
-            node ->
-                terminal.println(
-                    "Remove the lost node %s, with %s of all deployments"
-                        .formatted(node, UserText.count(changes.replicasOn(node), "replica"))));
+        .forEach(node ->
+            terminal.println(
+                "Remove the lost node %s, with %s of all deployments"
+                    .formatted(node, UserText.count(changes.replicasOn(node), "replica"))));
     changes
         .creations()
-        .forEach(
-            one ->
-                terminal.println(
-                    "Create a replica of %s on %s"
-                        .formatted(
-                            one.resource(),
-                            changes.lostNodes().contains(one.node())
-                                ? "another node of its site"
-                                : one.location())));
+        .forEach(one ->
+            terminal.println(
+                "Create a replica of %s on %s"
+                    .formatted(
+                        one.resource(),
+                        changes.lostNodes().contains(one.node())
+                            ? "another node of its site"
+                            : one.location())));
     if (!changes.lastCopies().isEmpty()) {
       terminal.warning(
           "These volumes have no usable, up-to-date replica on another node, so their data is given up: "
@@ -220,11 +218,10 @@ public final class ReplicaRepair {
   public static ApiServer api(Connection clusters, String cluster) {
     return clusters
         .site(cluster)
-        .orElseThrow(
-            () ->
-                Failure.configuration(
-                    "the cluster %s is not registered. Register all three clusters with pgctl config add-cluster, under the names that the deployment uses"
-                        .formatted(Failure.quoted(cluster))))
+        .orElseThrow(() ->
+            Failure.configuration(
+                "the cluster %s is not registered. Register all three clusters with pgctl config add-cluster, under the names that the deployment uses"
+                    .formatted(Failure.quoted(cluster))))
         .api();
   }
 }

@@ -28,14 +28,12 @@ public record GroupAtSite(Group group, Map<String, JsonNode> vms, JsonNode fence
     Map<String, Map<String, JsonNode>> vms = new HashMap<>();
     Map<String, JsonNode> fences = new HashMap<>();
     return groups.stream()
-        .map(
-            group ->
-                new GroupAtSite(
-                    group,
-                    vms.computeIfAbsent(
-                        group.namespace(),
-                        in -> byName(api.list(ResourceKind.VIRTUAL_MACHINE, in))),
-                    fences.computeIfAbsent(group.namespace(), in -> fence(api, in))))
+        .map(group ->
+            new GroupAtSite(
+                group,
+                vms.computeIfAbsent(
+                    group.namespace(), in -> byName(api.list(ResourceKind.VIRTUAL_MACHINE, in))),
+                fences.computeIfAbsent(group.namespace(), in -> fence(api, in))))
         .toList();
   }
 

@@ -78,9 +78,7 @@ final class GroupSearch {
   /** A copy keeps the uid of its first original, so the names of the clusters count too. */
   private boolean isSourceOfCopies(StoredGroup original, Zone zone) {
     return objects.stream()
-        .anyMatch(
-            copy ->
-                zone.names(copy.site())
-                    || copy.annotation(ApiGroups.COPY_OF).equals(original.uid()));
+        .anyMatch(copy ->
+            zone.names(copy.site()) || copy.annotation(ApiGroups.COPY_OF).equals(original.uid()));
   }
 }

@@ -16,12 +16,11 @@ public record StoredPlan(String namespace, String name, RecoveryPlanStatus statu
   public static Optional<StoredPlan> of(JsonNode resource) {
     return ResourceJson.status(resource, RecoveryPlanStatus.class)
         .filter(status -> status.siteRecovery() != null)
-        .map(
-            status ->
-                new StoredPlan(
-                    resource.at("/metadata/namespace").asText(),
-                    resource.at("/metadata/name").asText(),
-                    status));
+        .map(status ->
+            new StoredPlan(
+                resource.at("/metadata/namespace").asText(),
+                resource.at("/metadata/name").asText(),
+                status));
   }
 
   public List<SiteRecovery.Stage> stages() {

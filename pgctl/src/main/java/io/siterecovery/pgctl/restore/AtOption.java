@@ -19,10 +19,9 @@ public final class AtOption implements ITypeConverter<PointInTime> {
   @Override
   public PointInTime convert(String value) {
     return PointInTime.parse(value)
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "expected " + PointInTime.EXPECTED + ", but got " + Failure.quoted(value)));
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "expected " + PointInTime.EXPECTED + ", but got " + Failure.quoted(value)));
   }
 
   /**
@@ -34,10 +33,8 @@ public final class AtOption implements ITypeConverter<PointInTime> {
     RestorePoint<Snapshot> point =
         at.last(points, disks)
             .filter(one -> at.isNear(one.time()))
-            .orElseThrow(
-                () ->
-                    refusal(
-                        "there is no snapshot at that time. The nearest: " + nearest(at, points)));
+            .orElseThrow(() ->
+                refusal("there is no snapshot at that time. The nearest: " + nearest(at, points)));
     List<String> lacking = point.lacking(disks);
     if (!lacking.isEmpty()) {
       throw refusal(

@@ -97,21 +97,18 @@ record Catalog(
       // Without the objects, only a snapshot of the disk's own shows that it existed by then.
       Instant end = snapshot.at().plus(RestorePoint.MAX_SPREAD);
       return neighbors.stream()
-              .anyMatch(
-                  other ->
-                      other.resource().equals(snapshot.resource())
-                          && other.number() == disk.number())
+              .anyMatch(other ->
+                  other.resource().equals(snapshot.resource()) && other.number() == disk.number())
           && history.snapshots().stream()
               .anyMatch(own -> own.resource().equals(disk.resource()) && own.at().isBefore(end));
     }
     String volume = volume(snapshot);
     return takers.stream()
         .map(VmSnapshot::volumes)
-        .allMatch(
-            saved ->
-                saved.containsKey(disk.name())
-                    ? !volume.equals(saved.get(disk.name()))
-                    : neighbors.stream().anyMatch(other -> volume.equals(saved.get(other.name()))));
+        .allMatch(saved ->
+            saved.containsKey(disk.name())
+                ? !volume.equals(saved.get(disk.name()))
+                : neighbors.stream().anyMatch(other -> volume.equals(saved.get(other.name()))));
   }
 
   /**
@@ -162,10 +159,8 @@ record Catalog(
     List<String> sites = new ArrayList<>();
     for (boolean isHere : List.of(true, false)) {
       if (disksOf(point)
-          .allMatch(
-              disk ->
-                  onlineNodes(disk, point)
-                      .anyMatch(node -> nodes.here().contains(node) == isHere))) {
+          .allMatch(disk ->
+              onlineNodes(disk, point).anyMatch(node -> nodes.here().contains(node) == isHere))) {
         sites.add(isHere ? here : there);
       }
     }

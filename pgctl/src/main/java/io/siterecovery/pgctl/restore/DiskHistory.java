@@ -41,17 +41,15 @@ record DiskHistory(
     Definition current =
         linstor
             .definition(disk.resource())
-            .orElseThrow(
-                () ->
-                    refusal(
-                        "LINSTOR does not have the volume %s of PVC %s. Check that spec.linstor in the ProtectionZone names its controller"
-                            .formatted(disk.resource(), disk.claim())));
+            .orElseThrow(() ->
+                refusal(
+                    "LINSTOR does not have the volume %s of PVC %s. Check that spec.linstor in the ProtectionZone names its controller"
+                        .formatted(disk.resource(), disk.claim())));
     VolumeOrigin.of(current.properties())
         .filter(origin -> !origin.allowsBindingIn(vm.namespace()))
-        .ifPresent(
-            origin -> {
-              throw refusal("the volume of PVC " + disk.claim() + " " + origin.mismatch());
-            });
+        .ifPresent(origin -> {
+          throw refusal("the volume of PVC " + disk.claim() + " " + origin.mismatch());
+        });
     Optional<String> member = member(linstor.volumes(disk.resource()), disk);
     Set<String> resources = new LinkedHashSet<>(List.of(disk.resource()));
     resources.addAll(Restores.predecessors(current.properties(), vm.namespace(), vm.name()));
@@ -69,10 +67,8 @@ record DiskHistory(
             .flatMap(resource -> linstor.restorePoints(resource).stream())
             .filter(
                 snapshot -> member.isPresent() && member(snapshot.volumes(), disk).equals(member))
-            .filter(
-                snapshot ->
-                    snapshot.nodes().stream()
-                        .anyMatch(node -> isOfDeployment(node, nodes, replicas)))
+            .filter(snapshot ->
+                snapshot.nodes().stream().anyMatch(node -> isOfDeployment(node, nodes, replicas)))
             .sorted(Comparator.comparing(Snapshot::at))
             .toList(),
         replicas);

@@ -52,10 +52,9 @@ record NewDisk(VmDisk old, Snapshot snapshot, String resource) {
   /** Whether an interrupted command has left nothing, or only what this one would create. */
   boolean isResumable(ProtectedVm vm) {
     return existingPvc(vm)
-        .map(
-            one ->
-                one.at("/spec/volumeName").asText().equals(volumeName())
-                    && !one.path("metadata").has("deletionTimestamp"))
+        .map(one ->
+            one.at("/spec/volumeName").asText().equals(volumeName())
+                && !one.path("metadata").has("deletionTimestamp"))
         .orElseGet(
             () -> existingVolume(vm).filter(one -> one.at("/spec/claimRef").has("uid")).isEmpty());
   }

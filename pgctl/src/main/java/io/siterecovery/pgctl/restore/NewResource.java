@@ -135,10 +135,9 @@ record NewResource(List<DiskHistory> histories, Snapshot snapshot, String node, 
                     .filter(Replica::isUsable)
                     .map(Replica::node)
                     .findFirst())
-        .orElseThrow(
-            () ->
-                refusal(
-                    "the restored volume has not become UpToDate on %s. For the cause, run linstor error-reports list. To start again, run linstor resource-definition delete %s, and then this command"
-                        .formatted(node, resource)));
+        .orElseThrow(() ->
+            refusal(
+                "the restored volume has not become UpToDate on %s. For the cause, run linstor error-reports list. To start again, run linstor resource-definition delete %s, and then this command"
+                    .formatted(node, resource)));
   }
 }

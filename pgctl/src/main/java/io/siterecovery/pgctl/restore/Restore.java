@@ -133,10 +133,9 @@ final class Restore {
       }
       resource
           .disks()
-          .forEach(
-              disk ->
-                  terminal.success(
-                      "Restored %s into PVC %s".formatted(disk.old().name(), disk.claim())));
+          .forEach(disk ->
+              terminal.success(
+                  "Restored %s into PVC %s".formatted(disk.old().name(), disk.claim())));
     }
   }
 
@@ -172,13 +171,12 @@ final class Restore {
     next.forEach(disk -> keepHistory(current.getOrDefault(disk.name(), ""), disk));
     List<String> described =
         next.stream()
-            .map(
-                disk ->
-                    RestoreEvent.disk(
-                        disk.name(),
-                        current.getOrDefault(disk.name(), ""),
-                        disk.claim(),
-                        disk.pv().at("/metadata/annotations").path(Restores.SNAPSHOT).asText()))
+            .map(disk ->
+                RestoreEvent.disk(
+                    disk.name(),
+                    current.getOrDefault(disk.name(), ""),
+                    disk.claim(),
+                    disk.pv().at("/metadata/annotations").path(Restores.SNAPSHOT).asText()))
             .toList();
     return switchDisks(claims, () -> {}, RestoreEvent.SWITCHED, described);
   }
@@ -229,11 +227,10 @@ final class Restore {
     String node =
         catalog
             .node(disk, point)
-            .orElseThrow(
-                () ->
-                    refusal(
-                        "the snapshot of disk %s is only on %s, which LINSTOR cannot reach. Choose another time, or bring that node back"
-                            .formatted(disk.disk().name(), String.join(", ", snapshot.nodes()))));
+            .orElseThrow(() ->
+                refusal(
+                    "the snapshot of disk %s is only on %s, which LINSTOR cannot reach. Choose another time, or bring that node back"
+                        .formatted(disk.disk().name(), String.join(", ", snapshot.nodes()))));
     return NewResource.plan(vm, together, snapshot, node, linstor);
   }
 
@@ -248,13 +245,12 @@ final class Restore {
                 Timestamps.ago(point.time())));
     terminal.println("");
     Table table = new Table("DISK", "SNAPSHOT", "CURRENT PVC", "NEW PVC");
-    fresh.forEach(
-        disk ->
-            table.row(
-                disk.old().name(),
-                disk.snapshot().at().truncatedTo(ChronoUnit.SECONDS).toString(),
-                disk.old().claim(),
-                disk.claim()));
+    fresh.forEach(disk ->
+        table.row(
+            disk.old().name(),
+            disk.snapshot().at().truncatedTo(ChronoUnit.SECONDS).toString(),
+            disk.old().claim(),
+            disk.claim()));
     table.lines().forEach(terminal::println);
     terminal.println("");
   }

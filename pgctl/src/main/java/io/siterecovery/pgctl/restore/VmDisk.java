@@ -44,18 +44,17 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
     requireLinstor(vm);
     List<VmDisk> disks = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
-    claims.forEach(
-        (volume, claim) -> {
-          try {
-            disks.add(read(vm, volume, claim));
-          } catch (Failure e) {
-            if (e.isInconclusive()
-                || (e.kind() != Failure.Kind.REFUSED && e.kind() != Failure.Kind.NOT_FOUND)) {
-              throw e;
-            }
-            failures.add(e);
-          }
-        });
+    claims.forEach((volume, claim) -> {
+      try {
+        disks.add(read(vm, volume, claim));
+      } catch (Failure e) {
+        if (e.isInconclusive()
+            || (e.kind() != Failure.Kind.REFUSED && e.kind() != Failure.Kind.NOT_FOUND)) {
+          throw e;
+        }
+        failures.add(e);
+      }
+    });
     if (disks.isEmpty() && !failures.isEmpty()) {
       throw failures.getFirst();
     }
@@ -75,11 +74,10 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
     JsonNode pvc = vm.api().get(vm.path(ResourceKind.PERSISTENT_VOLUME_CLAIM, claim));
     JsonNode pv =
         boundVolume(vm, pvc)
-            .orElseThrow(
-                () ->
-                    refusal(
-                        "PVC %s is not bound to a volume on %s. Leave it out with --disk"
-                            .formatted(claim, vm.site().name())));
+            .orElseThrow(() ->
+                refusal(
+                    "PVC %s is not bound to a volume on %s. Leave it out with --disk"
+                        .formatted(claim, vm.site().name())));
     VmDisk disk = new VmDisk(volume, pvc, pv);
     if (!pv.at("/spec/csi/driver").asText().equals(DRIVER)) {
       throw refusal("PVC %s is not a LINSTOR volume. Leave it out with --disk".formatted(claim));
@@ -109,11 +107,10 @@ record VmDisk(String name, JsonNode pvc, JsonNode pv) {
     Map<String, String> claims = Restores.claims(vm.object());
     disks.forEach(disk -> claims.remove(disk.name()));
     List<VmDisk> others = new ArrayList<>();
-    claims.forEach(
-        (name, claim) -> {
-          JsonNode pvc = pvc(vm, claim);
-          boundVolume(vm, pvc).ifPresent(pv -> others.add(new VmDisk(name, pvc, pv)));
-        });
+    claims.forEach((name, claim) -> {
+      JsonNode pvc = pvc(vm, claim);
+      boundVolume(vm, pvc).ifPresent(pv -> others.add(new VmDisk(name, pvc, pv)));
+    });
     return others;
   }
 

@@ -63,12 +63,11 @@ record VmSnapshot(
         .forEach(
             one -> byContent.put("vmsnapshot-content-" + one.at("/metadata/uid").asText(), one));
     return contents.stream()
-        .map(
-            content ->
-                of(
-                    content,
-                    byContent.getOrDefault(
-                        content.at("/metadata/name").asText(), MissingNode.getInstance())))
+        .map(content ->
+            of(
+                content,
+                byContent.getOrDefault(
+                    content.at("/metadata/name").asText(), MissingNode.getInstance())))
         .toList();
   }
 

@@ -25,11 +25,10 @@ record ConnectionFindings(Overview overview) {
     List<StatusAdvice> all = new ArrayList<>();
     overview
         .zones()
-        .forEach(
-            zone ->
-                notReporting(zone)
-                    .ifPresent(
-                        finding -> all.add(StatusAdvice.of(finding, overview, Optional.of(zone)))));
+        .forEach(zone ->
+            notReporting(zone)
+                .ifPresent(
+                    finding -> all.add(StatusAdvice.of(finding, overview, Optional.of(zone)))));
     overview
         .replies()
         .forEach(
@@ -60,23 +59,21 @@ record ConnectionFindings(Overview overview) {
     return zone.failing(ZoneConditions.KAFKA)
         .filter(kafka -> !kafka.reason().equals(ZoneConditions.RECONNECTING))
         .map(ZoneConditions::kafkaFinding)
-        .or(
-            () ->
-                Optional.of(
-                    zone.reportedAt()
-                        .map(
-                            at ->
-                                critical(
-                                        "ControlPlaneDown",
-                                        "The control plane is not reporting, so failovers cannot start, and all other findings may be outdated")
-                                    .withSince(at)
-                                    .withAction(Action.of(Action.EXPLAIN)))
-                        .orElse(
-                            Finding.of(
-                                Finding.WARNING,
-                                "NoFindings",
-                                null,
-                                "The control plane has reported no findings. If this persists, upgrade the CRDs and the control plane"))));
+        .or(() ->
+            Optional.of(
+                zone.reportedAt()
+                    .map(at ->
+                        critical(
+                                "ControlPlaneDown",
+                                "The control plane is not reporting, so failovers cannot start, and all other findings may be outdated")
+                            .withSince(at)
+                            .withAction(Action.of(Action.EXPLAIN)))
+                    .orElse(
+                        Finding.of(
+                            Finding.WARNING,
+                            "NoFindings",
+                            null,
+                            "The control plane has reported no findings. If this persists, upgrade the CRDs and the control plane"))));
   }
 
   private Optional<StatusAdvice> unreadable(ClusterReply reply, Failure why) {

@@ -51,12 +51,11 @@ public final class ShowStatusCommand implements Callable<Integer> {
     List<StatusAdvice> findings =
         Stream.concat(
                 HeldVms.of(overview, clusters.namespace).stream()
-                    .map(
-                        held ->
-                            StatusAdvice.of(held.finding(), overview, Optional.empty())
-                                .then(
-                                    "Release them, after pgctl has checked that the other site does not run them",
-                                    "pgctl release " + held.site().name())),
+                    .map(held ->
+                        StatusAdvice.of(held.finding(), overview, Optional.empty())
+                            .then(
+                                "Release them, after pgctl has checked that the other site does not run them",
+                                "pgctl release " + held.site().name())),
                 StatusAdvice.of(overview, clusters.namespace).stream())
             .sorted(StatusAdvice.BY_SEVERITY)
             .toList();

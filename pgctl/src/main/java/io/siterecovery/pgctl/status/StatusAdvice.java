@@ -48,9 +48,8 @@ record StatusAdvice(Finding finding, Optional<String> deployment, Optional<NextS
     List<StatusAdvice> reported = new ArrayList<>();
     for (Zone zone : overview.zones()) {
       zone.findings().stream()
-          .filter(
-              finding ->
-                  namespace == null || (zone.covers(namespace) && concerns(finding, namespace)))
+          .filter(finding ->
+              namespace == null || (zone.covers(namespace) && concerns(finding, namespace)))
           .forEach(finding -> reported.add(of(finding, overview, Optional.of(zone))));
     }
     // Without access to the deployment, the findings of its groups are all there is.
@@ -130,11 +129,10 @@ record StatusAdvice(Finding finding, Optional<String> deployment, Optional<NextS
     Optional.ofNullable(finding.action())
         .map(Finding.Action::commands)
         .map(OperatorCommands::new)
-        .ifPresent(
-            commands -> {
-              lines.add(commands.heading());
-              lines.addAll(commands.lines());
-            });
+        .ifPresent(commands -> {
+          lines.add(commands.heading());
+          lines.addAll(commands.lines());
+        });
     return lines;
   }
 }

@@ -142,15 +142,14 @@ record StatusReport(Overview overview, List<StatusAdvice> findings, UnaryOperato
     boolean stale = overview.zones().stream().allMatch(zone -> zone.staleSince().isPresent());
     return overview
         .siteStatus(reply.site())
-        .map(
-            site ->
-                stale
-                    ? ProtectionZoneStatusSiteStatusBuilder.builder()
-                        .name(site.name())
-                        .verdict(UNKNOWN)
-                        .since(overview.zones().getFirst().staleSince().orElseThrow())
-                        .build()
-                    : site);
+        .map(site ->
+            stale
+                ? ProtectionZoneStatusSiteStatusBuilder.builder()
+                    .name(site.name())
+                    .verdict(UNKNOWN)
+                    .since(overview.zones().getFirst().staleSince().orElseThrow())
+                    .build()
+                : site);
   }
 
   /** Unknown values are null. */

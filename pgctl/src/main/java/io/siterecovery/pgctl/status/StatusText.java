@@ -68,19 +68,17 @@ record StatusText(StatusReport report) {
     }
     others.forEach(cause -> print(terminal, cause));
     report.overview().zones().stream()
-        .flatMap(
-            zone ->
-                zone
-                    .staleSince()
-                    .or(zone::reportedAt)
-                    .map(at -> Duration.between(at, zone.readAt()))
-                    .stream())
+        .flatMap(zone ->
+            zone
+                .staleSince()
+                .or(zone::reportedAt)
+                .map(at -> Duration.between(at, zone.readAt()))
+                .stream())
         .max(Duration::compareTo)
-        .ifPresent(
-            age -> {
-              terminal.println("");
-              terminal.println("Last confirmed %s ago.".formatted(Timestamps.length(age)));
-            });
+        .ifPresent(age -> {
+          terminal.println("");
+          terminal.println("Last confirmed %s ago.".formatted(Timestamps.length(age)));
+        });
   }
 
   private void printGroups(Terminal terminal, boolean shortens) {
@@ -164,10 +162,9 @@ record StatusText(StatusReport report) {
   private @Nullable Instant shownSince(SiteStatus site) {
     return report.findings().stream()
         .map(StatusAdvice::finding)
-        .filter(
-            one ->
-                shownStatus(site).equals("NodeDown")
-                    && DownNode.siteOf(one).filter(site.name()::equals).isPresent())
+        .filter(one ->
+            shownStatus(site).equals("NodeDown")
+                && DownNode.siteOf(one).filter(site.name()::equals).isPresent())
         .map(Finding::since)
         .filter(Objects::nonNull)
         .min(Comparator.naturalOrder())

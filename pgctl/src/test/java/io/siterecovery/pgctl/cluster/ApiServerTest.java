@@ -217,18 +217,16 @@ class ApiServerTest {
     try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       access.setHttpsProxy("socks5://127.0.0.1:" + proxy.getLocalPort());
       FutureTask<Integer> version =
-          new FutureTask<>(
-              () -> {
-                try (Socket client = proxy.accept()) {
-                  return client.getInputStream().read();
-                }
-              });
+          new FutureTask<>(() -> {
+            try (Socket client = proxy.accept()) {
+              return client.getInputStream().read();
+            }
+          });
       Thread.ofVirtual().start(version);
 
-      assertThatThrownBy(
-              () ->
-                  new ApiServer("dr", access, Duration.ofSeconds(10))
-                      .create("/", JsonNodeFactory.instance.objectNode()))
+      assertThatThrownBy(() ->
+              new ApiServer("dr", access, Duration.ofSeconds(10))
+                  .create("/", JsonNodeFactory.instance.objectNode()))
           .hasMessageContaining("through the proxy 127.0.0.1:" + proxy.getLocalPort());
       assertThat(version.get(10, TimeUnit.SECONDS)).isEqualTo(5);
     }

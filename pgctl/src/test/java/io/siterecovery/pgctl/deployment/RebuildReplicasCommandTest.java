@@ -82,7 +82,8 @@ class RebuildReplicasCommandTest {
         """
         [{'resource_name':'a','name':'s','flags':['SUCCESSFUL'],'nodes':['n1','n2']},
          {'resource_name':'b','name':'s','flags':['SUCCESSFUL'],'nodes':['n1']},
-         {'resource_name':'c','name':'s','flags':['SUCCESSFUL'],'nodes':['n2']}]""";
+         {'resource_name':'c','name':'s','flags':['SUCCESSFUL'],'nodes':['n2']}]\
+        """;
     assertThat(rebuild("--yes")).isOne();
     assertThat(clusters.printed().replaceAll("\\s+", " "))
         .contains("other nodes keep 1 snapshot of a.", "last copy of 1 snapshot of b");
@@ -300,7 +301,8 @@ class RebuildReplicasCommandTest {
               [{'name':'n1','connection_status':'%s'},
                {'name':'n2','connection_status':'ONLINE'},
                {'name':'offline','connection_status':'OFFLINE'},
-               {'name':'evacuating','connection_status':'ONLINE','flags':['EVACUATE']}]"""
+               {'name':'evacuating','connection_status':'ONLINE','flags':['EVACUATE']}]\
+              """
                   .formatted(node.size() > 1 && changes.contains(LOSE) ? node.pop() : node.peek());
           case String _ when refusals.containsKey(path) ->
               "[{'ret_code':1,'message':'done'},{'ret_code':%d,'message':'refused'}]"

@@ -119,11 +119,10 @@ class ProtectCommandTest {
   private List<String> created() {
     return clusters.objects.values().stream()
         .filter(object -> object.path("spec").has("sourceCluster"))
-        .map(
-            request ->
-                request.at("/metadata/name").asText()
-                    + " "
-                    + request.at("/spec/sourceCluster").asText())
+        .map(request ->
+            request.at("/metadata/name").asText()
+                + " "
+                + request.at("/spec/sourceCluster").asText())
         .toList();
   }
 }

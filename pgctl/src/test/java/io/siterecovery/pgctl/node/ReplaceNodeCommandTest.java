@@ -110,7 +110,8 @@ class ReplaceNodeCommandTest {
           case "/v1/view/resources" ->
               """
               [{'name':'r','node_name':'n1','volumes':[{'storage_pool_name':'thin'}]},
-               {'name':'r','node_name':'remote','volumes':[{'state':{'disk_state':'UpToDate'}}]}]""";
+               {'name':'r','node_name':'remote','volumes':[{'state':{'disk_state':'UpToDate'}}]}]\
+              """;
           default -> "[]";
         };
     if (!exchange.getRequestMethod().equals("GET")) {

@@ -57,14 +57,13 @@ class SharedResultsTest {
         one.get("risks")
             .valueStream()
             .map(risk -> ResourceJson.read("risk", risk, DataAtRisk.class))
-            .map(
-                risk ->
-                    FailoverStatusDataLossBuilder.builder()
-                        .verdict("Unknown")
-                        .since(risk.since())
-                        .countedBytes(risk.bytes())
-                        .lastContact(risk.lastContact())
-                        .build())
+            .map(risk ->
+                FailoverStatusDataLossBuilder.builder()
+                    .verdict("Unknown")
+                    .since(risk.since())
+                    .countedBytes(risk.bytes())
+                    .lastContact(risk.lastContact())
+                    .build())
             .toList();
     assertThat(DataLossText.brief(DataLosses.total(losses))).isEqualTo(one.get("brief").asText());
   }

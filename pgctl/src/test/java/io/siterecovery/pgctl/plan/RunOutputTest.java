@@ -30,19 +30,19 @@ class RunOutputTest {
   private static final String COMPLETED =
       STARTED
           + """
-              committedAt: '2027-01-09T02:00:05Z'
-              finishedAt: '2027-01-09T02:01:40Z'
-              state: Completed
-              result: Unverified
-              rtoSeconds: 99
-              plan: {digest: x, resolved: {rtoSeconds: 60, stages: []}}
-              earlierAttempts:
-                - {name: dba, stage: data, state: Failed, attempt: 1, startedAt: '2027-01-09T02:00:09Z', seconds: 11, message: rejected by dba}
-              steps:
-                - {name: shop/db, stage: data, state: Succeeded, attempt: 1, child: c, startedAt: '2027-01-09T02:00:03Z', seconds: 6, message: done, rule: F, dataLoss: Unknown}
-                - {name: dba, stage: data, state: Skipped, attempt: 2, startedAt: '2027-01-09T02:00:30Z', seconds: 60, message: skipped by alice}
-                - {name: shop/web, stage: web, state: Succeeded, attempt: 1, child: c, startedAt: '2027-01-09T02:00:01Z', seconds: 99, message: done, dataLoss: NoLoss}
-              """;
+          committedAt: '2027-01-09T02:00:05Z'
+          finishedAt: '2027-01-09T02:01:40Z'
+          state: Completed
+          result: Unverified
+          rtoSeconds: 99
+          plan: {digest: x, resolved: {rtoSeconds: 60, stages: []}}
+          earlierAttempts:
+            - {name: dba, stage: data, state: Failed, attempt: 1, startedAt: '2027-01-09T02:00:09Z', seconds: 11, message: rejected by dba}
+          steps:
+            - {name: shop/db, stage: data, state: Succeeded, attempt: 1, child: c, startedAt: '2027-01-09T02:00:03Z', seconds: 6, message: done, rule: F, dataLoss: Unknown}
+            - {name: dba, stage: data, state: Skipped, attempt: 2, startedAt: '2027-01-09T02:00:30Z', seconds: 60, message: skipped by alice}
+            - {name: shop/web, stage: web, state: Succeeded, attempt: 1, child: c, startedAt: '2027-01-09T02:00:01Z', seconds: 99, message: done, dataLoss: NoLoss}
+          """;
 
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final Terminal terminal =
@@ -56,10 +56,10 @@ class RunOutputTest {
         status(
             STARTED
                 + """
-                    steps:
-                      - {name: shop/db, stage: data, state: Running, attempt: 1, startedAt: '2027-01-09T02:00:03Z'}
-                      - {name: shop/web, stage: web, state: Held, attempt: 1, startedAt: '2027-01-09T02:00:01Z'}
-                    """);
+                steps:
+                  - {name: shop/db, stage: data, state: Running, attempt: 1, startedAt: '2027-01-09T02:00:03Z'}
+                  - {name: shop/web, stage: web, state: Held, attempt: 1, startedAt: '2027-01-09T02:00:01Z'}
+                """);
     timeline.accept(status("{}"), START);
     timeline.accept(stopping, START.plusMillis(3200));
     timeline.accept(stopping, START.plusSeconds(4));

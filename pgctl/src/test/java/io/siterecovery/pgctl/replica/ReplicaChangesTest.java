@@ -68,12 +68,11 @@ class ReplicaChangesTest {
   private ReplicaChanges changes() {
     return ReplicaChanges.of(
         Stream.of("a", "b")
-            .map(
-                resource ->
-                    new ManualCommand(
-                        null,
-                        "linstor node lost old; " + resource,
-                        new ManualCommand.LinstorChange("AddReplica", "new-1", resource, "thin")))
+            .map(resource ->
+                new ManualCommand(
+                    null,
+                    "linstor node lost old; " + resource,
+                    new ManualCommand.LinstorChange("AddReplica", "new-1", resource, "thin")))
             .toList(),
         replicas,
         ReplicaChangesTest::site);

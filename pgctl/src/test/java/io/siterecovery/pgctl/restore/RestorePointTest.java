@@ -35,12 +35,11 @@ class RestorePointTest {
   void snapshots_of_two_disks_are_paired_by_their_times(String root, String data, String points) {
     assertThat(
             RestorePoint.of(Map.of("root", snapshots(root), "data", snapshots(data)), _ -> false))
-        .extracting(
-            point ->
-                point.snapshots().values().stream()
-                    .sorted(Comparator.comparing(Snapshot::at))
-                    .map(Snapshot::name)
-                    .collect(Collectors.joining("+")))
+        .extracting(point ->
+            point.snapshots().values().stream()
+                .sorted(Comparator.comparing(Snapshot::at))
+                .map(Snapshot::name)
+                .collect(Collectors.joining("+")))
         .containsExactly(points.split(" ", -1));
   }
 
@@ -95,16 +94,15 @@ class RestorePointTest {
 
   private static List<Snapshot> snapshots(String seconds) {
     return Stream.of(seconds.split(" ", -1))
-        .map(
-            at ->
-                new Snapshot(
-                    "r",
-                    at,
-                    Snapshot.State.SUCCESSFUL,
-                    Set.of("n"),
-                    Optional.of(NIGHT.plusSeconds(Long.parseLong(at))),
-                    Map.of(),
-                    Optional.empty()))
+        .map(at ->
+            new Snapshot(
+                "r",
+                at,
+                Snapshot.State.SUCCESSFUL,
+                Set.of("n"),
+                Optional.of(NIGHT.plusSeconds(Long.parseLong(at))),
+                Map.of(),
+                Optional.empty()))
         .toList();
   }
 }

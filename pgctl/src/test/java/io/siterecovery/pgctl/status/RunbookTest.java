@@ -37,10 +37,8 @@ class RunbookTest {
     assertThat(page.sections("hand").getFirst().text())
         .containsExactly("Type this:", "    # on the node", "    a | b `c`");
     assertThat(runbook.sections("controller"))
-        .anySatisfy(
-            section ->
-                assertThat(section.text())
-                    .anyMatch(line -> line.startsWith("    kubectl get crds")));
+        .anySatisfy(section ->
+            assertThat(section.text()).anyMatch(line -> line.startsWith("    kubectl get crds")));
   }
 
   @Test

@@ -196,12 +196,12 @@ class StatusAdviceTest {
             printed(quorum(deployment("a", replica), deployment("b", down), deployment("c", down))))
         .startsWith(
             """
-        ✗ n1 is down, with 2 VMs in 2 deployments
-          [b] n1 is down, with 1 VM
-          [c] n1 is down, with 1 VM
-          [a] n1 is down, with replicas
-          Make sure that n1 is off, then recover its VMs:  pgctl node recover n1
-        """)
+            ✗ n1 is down, with 2 VMs in 2 deployments
+              [b] n1 is down, with 1 VM
+              [c] n1 is down, with 1 VM
+              [a] n1 is down, with replicas
+              Make sure that n1 is off, then recover its VMs:  pgctl node recover n1
+            """)
         .containsPattern("cluster1 .* NodeDown")
         .doesNotContain("node replace");
   }

@@ -98,15 +98,14 @@ final class ClusterCallLimiter {
       CompletableFuture<T> running = started;
       var _ = result.whenComplete((_, _) -> running.cancel(false));
       var _ =
-          running.whenComplete(
-              (value, failure) -> {
-                leave(Outcome.of(failure));
-                if (failure == null) {
-                  result.complete(value);
-                } else {
-                  result.completeExceptionally(failure);
-                }
-              });
+          running.whenComplete((value, failure) -> {
+            leave(Outcome.of(failure));
+            if (failure == null) {
+              result.complete(value);
+            } else {
+              result.completeExceptionally(failure);
+            }
+          });
     }
 
     private void leave(Outcome outcome) {

@@ -49,12 +49,11 @@ public record ServedCertificate(Certificate files, Map<String, KeyCertOptions> n
     return server
         .updateSSLOptions(
             new ServerSSLOptions().setSni(!named.isEmpty()).setKeyCertOptions(read()), true)
-        .onFailure(
-            e ->
-                LOG.atWarn()
-                    .addKeyValue("file", files.chain())
-                    .addKeyValue("reason", e.getMessage())
-                    .log("failed to reload the TLS certificate; still using the previous one"));
+        .onFailure(e ->
+            LOG.atWarn()
+                .addKeyValue("file", files.chain())
+                .addKeyValue("reason", e.getMessage())
+                .log("failed to reload the TLS certificate; still using the previous one"));
   }
 
   private KeyCertOptions read() {

@@ -107,11 +107,10 @@ final class KafkaEventReader implements EventReader {
       String topic, @Nullable String tenant, Handler<ReceivedEvent> handler) {
     TopicSubscription subscription =
         new TopicSubscription(topic, tenant, vertx.getOrCreateContext(), handler, this::changed);
-    context.runOnContext(
-        start -> {
-          added.add(subscription);
-          applyChanges();
-        });
+    context.runOnContext(start -> {
+      added.add(subscription);
+      applyChanges();
+    });
     offsets
         .range(topic, OFFSETS_TIMEOUT)
         .onSuccess(range -> subscription.caughtUpAt(range.first(), range.end()));
@@ -126,14 +125,13 @@ final class KafkaEventReader implements EventReader {
 
   /** A subscription was closed, or has room again. */
   private void changed(TopicSubscription subscription) {
-    context.runOnContext(
-        start -> {
-          TopicReading reading = topics.get(subscription.topic());
-          if (reading != null) {
-            changedTopics.add(reading);
-          }
-          applyChanges();
-        });
+    context.runOnContext(start -> {
+      TopicReading reading = topics.get(subscription.topic());
+      if (reading != null) {
+        changedTopics.add(reading);
+      }
+      applyChanges();
+    });
   }
 
   /** Applies changes of subscriptions; ends the running poll for it. */
@@ -291,14 +289,12 @@ final class KafkaEventReader implements EventReader {
     assignmentChanged = true;
     vertx
         .timer(RETRY_AFTER_REFUSAL.toMillis(), TimeUnit.MILLISECONDS)
-        .onComplete(
-            fired ->
-                context.runOnContext(
-                    now -> {
-                      reading.refuse(false);
-                      assignmentChanged = true;
-                      applyChanges();
-                    }));
+        .onComplete(fired ->
+            context.runOnContext(now -> {
+              reading.refuse(false);
+              assignmentChanged = true;
+              applyChanges();
+            }));
   }
 
   private void read(ConsumerRecord<String, byte[]> record) {
@@ -370,11 +366,10 @@ final class KafkaEventReader implements EventReader {
     headers.put(ORIGIN, origin.getBytes(StandardCharsets.UTF_8));
     writer
         .send(Topics.poison(tenant), record.key(), record.value(), headers)
-        .onFailure(
-            failure ->
-                LOG.atError()
-                    .addKeyValue("tenant", tenant)
-                    .addKeyValue("origin", origin)
-                    .log("failed to copy an invalid record to the poison topic"));
+        .onFailure(failure ->
+            LOG.atError()
+                .addKeyValue("tenant", tenant)
+                .addKeyValue("origin", origin)
+                .log("failed to copy an invalid record to the poison topic"));
   }
 }

@@ -78,12 +78,11 @@ public final class ReloadingSslEngineFactory extends DefaultSslEngineFactory {
             KafkaLogin.CERTIFICATE, "ssl.keystore.certificate.chain",
             KafkaLogin.KEY, "ssl.keystore.key",
             KafkaLogin.AUTHORITY, "ssl.truststore.certificates")
-        .forEach(
-            (entry, setting) -> {
-              if (login.containsKey(entry)) {
-                certificates.put(setting, new Password(login.get(entry)));
-              }
-            });
+        .forEach((entry, setting) -> {
+          if (login.containsKey(entry)) {
+            certificates.put(setting, new Password(login.get(entry)));
+          }
+        });
     return certificates;
   }
 }

@@ -53,11 +53,10 @@ final class Throttle {
     this.vertx = vertx;
     this.bytes =
         Bucket.builder()
-            .addLimit(
-                limit ->
-                    limit
-                        .capacity(Math.max(BURST_BYTES, bytesPerSecond))
-                        .refillGreedy(bytesPerSecond, Duration.ofSeconds(1)))
+            .addLimit(limit ->
+                limit
+                    .capacity(Math.max(BURST_BYTES, bytesPerSecond))
+                    .refillGreedy(bytesPerSecond, Duration.ofSeconds(1)))
             .build();
     this.operations = TenantTopic.OPERATIONS.of(deployment);
     this.facts = TenantTopic.CLUSTERS.of(deployment);

@@ -43,12 +43,11 @@ final class TopicOffsets {
   Future<Range> range(String topic, Duration timeLeft) {
     return Future.all(offset(topic, OffsetSpec.EARLIEST), end(topic))
         .map(both -> new Range(both.resultAt(0), both.resultAt(1)))
-        .recover(
-            failure ->
-                timeLeft.isPositive()
-                    ? onOwnContext(() -> vertx.timer(RETRY.toMillis()))
-                        .compose(_ -> range(topic, timeLeft.minus(RETRY)))
-                    : Future.failedFuture(failure));
+        .recover(failure ->
+            timeLeft.isPositive()
+                ? onOwnContext(() -> vertx.timer(RETRY.toMillis()))
+                    .compose(_ -> range(topic, timeLeft.minus(RETRY)))
+                : Future.failedFuture(failure));
   }
 
   /** Succeeds if the brokers are reachable. */

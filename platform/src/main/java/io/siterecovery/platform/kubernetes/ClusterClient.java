@@ -155,14 +155,13 @@ final class ClusterClient extends KubernetesCluster {
         calls
             .call(object(kind, namespace, name)::get)
             .thenApply(Optional::of)
-            .exceptionally(
-                thrown -> {
-                  KubernetesFailure failure = ApiResponses.ofThrown(thrown);
-                  if (failure.reason() == Reason.NOT_FOUND) {
-                    return Optional.empty();
-                  }
-                  throw failure;
-                }));
+            .exceptionally(thrown -> {
+              KubernetesFailure failure = ApiResponses.ofThrown(thrown);
+              if (failure.reason() == Reason.NOT_FOUND) {
+                return Optional.empty();
+              }
+              throw failure;
+            }));
   }
 
   @Override
@@ -216,14 +215,13 @@ final class ClusterClient extends KubernetesCluster {
       Consumer<GenericKubernetesResource> reader) {
     return calls
         .page(urgency, resources, selector, ApiCalls.PAGE_SIZE, token)
-        .thenCompose(
-            page -> {
-              page.items().forEach(reader);
-              String next = page.continueToken();
-              return next.isEmpty()
-                  ? CompletableFuture.completedFuture(null)
-                  : pages(urgency, resources, selector, next, reader);
-            });
+        .thenCompose(page -> {
+          page.items().forEach(reader);
+          String next = page.continueToken();
+          return next.isEmpty()
+              ? CompletableFuture.completedFuture(null)
+              : pages(urgency, resources, selector, next, reader);
+        });
   }
 
   @Override
@@ -385,11 +383,10 @@ final class ClusterClient extends KubernetesCluster {
       EditReplacePatchable<GenericKubernetesResource> object, JsonPatch patch) {
     return onCallersContext(
         patch(object, PatchType.JSON, patch.toJson())
-            .exceptionally(
-                thrown -> {
-                  KubernetesFailure failure = ApiResponses.ofThrown(thrown);
-                  throw patch.isGuarded() ? ApiResponses.ofGuardedPatch(failure) : failure;
-                }));
+            .exceptionally(thrown -> {
+              KubernetesFailure failure = ApiResponses.ofThrown(thrown);
+              throw patch.isGuarded() ? ApiResponses.ofGuardedPatch(failure) : failure;
+            }));
   }
 
   private CompletableFuture<GenericKubernetesResource> patch(

@@ -66,40 +66,36 @@ final class ClusterIdentification {
     CompletableFuture<Optional<String>> user =
         calls
             .identityCall("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", review)
-            .thenApply(
-                response ->
-                    Optional.of(response.at("/status/userInfo/username").asText())
-                        .filter(text -> !text.isEmpty()))
+            .thenApply(response ->
+                Optional.of(response.at("/status/userInfo/username").asText())
+                    .filter(text -> !text.isEmpty()))
             .exceptionally(ClusterIdentification::withoutReview);
     CompletableFuture<ClusterIdentity> result =
         calls
             .identityCall("GET", "/api/v1/namespaces/kube-system", null)
             .thenCombine(user, ClusterIdentification::identity);
-    return result.thenApply(
-        found -> {
-          String expected = siteId;
-          boolean wrong =
-              expected == null
-                  ? excluded.contains(found.siteId())
-                  : !expected.equals(found.siteId());
-          calls.setWrongCluster(wrong);
-          if (wrong) {
-            reflectors.breakStreams();
-            throw new KubernetesFailure(
-                Reason.WRONG_CLUSTER,
-                0,
-                expected == null
-                    ? "the API server claims to be a cluster of another deployment, and has not been verified; to find out why, run pgctl deployment preflight"
-                    : "expected cluster "
-                        + expected
-                        + "… but found "
-                        + found.siteId()
-                        + "; to replace a lost cluster with a new one, run pgctl deployment replace-site");
-          }
-          setSite(found.siteId());
-          identity = found;
-          return found;
-        });
+    return result.thenApply(found -> {
+      String expected = siteId;
+      boolean wrong =
+          expected == null ? excluded.contains(found.siteId()) : !expected.equals(found.siteId());
+      calls.setWrongCluster(wrong);
+      if (wrong) {
+        reflectors.breakStreams();
+        throw new KubernetesFailure(
+            Reason.WRONG_CLUSTER,
+            0,
+            expected == null
+                ? "the API server claims to be a cluster of another deployment, and has not been verified; to find out why, run pgctl deployment preflight"
+                : "expected cluster "
+                    + expected
+                    + "… but found "
+                    + found.siteId()
+                    + "; to replace a lost cluster with a new one, run pgctl deployment replace-site");
+      }
+      setSite(found.siteId());
+      identity = found;
+      return found;
+    });
   }
 
   private static ClusterIdentity identity(JsonNode kubeSystem, Optional<String> user) {

@@ -75,16 +75,13 @@ public final class QuorumLinstor implements ServiceClient {
   public Future<ServiceAnswer> call(
       String method, String path, @Nullable JsonNode body, Duration deadline) {
     return (isKnown ? Future.<Void>succeededFuture() : refresh())
-        .compose(
-            _ ->
-                send(method, path, body, deadline)
-                    .andThen(
-                        response -> {
-                          if (!isClosed
-                              && (response.failed() || response.result().code() / 100 == 3)) {
-                            refresh();
-                          }
-                        }));
+        .compose(_ ->
+            send(method, path, body, deadline)
+                .andThen(response -> {
+                  if (!isClosed && (response.failed() || response.result().code() / 100 == 3)) {
+                    refresh();
+                  }
+                }));
   }
 
   private Future<ServiceAnswer> send(
@@ -99,10 +96,9 @@ public final class QuorumLinstor implements ServiceClient {
 
   private Future<ServiceAnswer> diagnosed(Throwable failure) {
     return proxied("GET", "/health", null, PROBE_TIMEOUT)
-        .transform(
-            probe ->
-                Future.failedFuture(
-                    probe.failed() && hasNoEndpoints(probe.cause()) ? probe.cause() : failure));
+        .transform(probe ->
+            Future.failedFuture(
+                probe.failed() && hasNoEndpoints(probe.cause()) ? probe.cause() : failure));
   }
 
   private Future<ServiceAnswer> proxied(
@@ -126,10 +122,9 @@ public final class QuorumLinstor implements ServiceClient {
         .valueStream()
         .filter(port -> port.path("name").asText().equals(LinstorAddress.TLS_PORT))
         .findFirst()
-        .map(
-            port ->
-                read(ResourceKind.SECRET, LinstorAddress.TLS_SECRET)
-                    .map(secret -> Optional.of(tls(service, port.path("port").asInt(), secret))))
+        .map(port ->
+            read(ResourceKind.SECRET, LinstorAddress.TLS_SECRET)
+                .map(secret -> Optional.of(tls(service, port.path("port").asInt(), secret))))
         .orElse(Future.succeededFuture(Optional.empty()));
   }
 
@@ -152,15 +147,13 @@ public final class QuorumLinstor implements ServiceClient {
     return quorum
         .get(kind, where.namespace(), name)
         .map(found -> found.<JsonNode>map(KubernetesJson::tree).orElse(MissingNode.getInstance()))
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    failure instanceof KubernetesFailure refused
-                            && refused.reason() == Reason.FORBIDDEN
-                        ? new LinstorRefusal(
-                            "reading the %s %s/%s is not permitted. Apply the current roles in deploy/; for a dedicated control plane, bind the ClusterRole siterecovery-linstor in that namespace"
-                                .formatted(kind.kind(), where.namespace(), name))
-                        : failure));
+        .recover(failure ->
+            Future.failedFuture(
+                failure instanceof KubernetesFailure refused && refused.reason() == Reason.FORBIDDEN
+                    ? new LinstorRefusal(
+                        "reading the %s %s/%s is not permitted. Apply the current roles in deploy/; for a dedicated control plane, bind the ClusterRole siterecovery-linstor in that namespace"
+                            .formatted(kind.kind(), where.namespace(), name))
+                    : failure));
   }
 
   private Future<Void> use(Optional<Tls> tls) {

@@ -168,15 +168,14 @@ public final class ControlPlane {
     membership.start();
     return new HttpEndpoints(vertx, tenants, membership, kafka, metrics)
         .listen(configuration.httpHost(), configuration.httpPort())
-        .map(
-            server -> {
-              LOG.atInfo()
-                  .addKeyValue("instance", instanceId)
-                  .addKeyValue("port", server.actualPort())
-                  .addKeyValue("modules", modules.stream().map(ServiceModule::name).toList())
-                  .log("control plane started");
-              return server.actualPort();
-            });
+        .map(server -> {
+          LOG.atInfo()
+              .addKeyValue("instance", instanceId)
+              .addKeyValue("port", server.actualPort())
+              .addKeyValue("modules", modules.stream().map(ServiceModule::name).toList())
+              .log("control plane started");
+          return server.actualPort();
+        });
   }
 
   private Future<Void> shareChanged(PartitionAssignment share) {

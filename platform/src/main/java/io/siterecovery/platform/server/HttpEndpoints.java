@@ -60,30 +60,29 @@ final class HttpEndpoints {
     kafka
         .reachable()
         .timeout(KAFKA_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .onComplete(
-            answered -> {
-              // Deployments can be assigned at any moment. Read in this order, each one that the
-              // answer lists is either running or missing.
-              Map<String, Object> share = share();
-              List<String> names = tenants.names();
-              Map<String, Object> missing = new TreeMap<>(tenantsMissing.get());
-              membership.notReady().ifPresent(why -> missing.put("(share)", why));
-              if (answered.failed()) {
-                missing.put("(kafka)", reason(answered.cause()));
-              }
-              respond(
-                  request,
-                  missing.isEmpty() ? 200 : 503,
-                  Map.of(
-                      "ready",
-                      missing.isEmpty(),
-                      "tenants",
-                      names,
-                      "share",
-                      share,
-                      "missing",
-                      missing));
-            });
+        .onComplete(answered -> {
+          // Deployments can be assigned at any moment. Read in this order, each one that the
+          // answer lists is either running or missing.
+          Map<String, Object> share = share();
+          List<String> names = tenants.names();
+          Map<String, Object> missing = new TreeMap<>(tenantsMissing.get());
+          membership.notReady().ifPresent(why -> missing.put("(share)", why));
+          if (answered.failed()) {
+            missing.put("(kafka)", reason(answered.cause()));
+          }
+          respond(
+              request,
+              missing.isEmpty() ? 200 : 503,
+              Map.of(
+                  "ready",
+                  missing.isEmpty(),
+                  "tenants",
+                  names,
+                  "share",
+                  share,
+                  "missing",
+                  missing));
+        });
   }
 
   private static String reason(Throwable failure) {
@@ -106,9 +105,8 @@ final class HttpEndpoints {
   private void metrics(RoutingContext request) {
     vertx
         .executeBlocking(() -> metrics.scrape())
-        .onSuccess(
-            text ->
-                request.response().putHeader("Content-Type", "text/plain; version=0.0.4").end(text))
+        .onSuccess(text ->
+            request.response().putHeader("Content-Type", "text/plain; version=0.0.4").end(text))
         .onFailure(request::fail);
   }
 

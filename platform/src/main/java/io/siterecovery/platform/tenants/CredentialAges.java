@@ -37,22 +37,19 @@ public final class CredentialAges {
     Meters shown = Meters.of(tenant);
     meters = shown;
     Map.of("primary", tenant.primary(), "dr", tenant.dr())
-        .forEach(
-            (role, cluster) ->
-                cluster
-                    .credentialExpiry()
-                    .ifPresent(
-                        at ->
-                            shown.gauge(
-                                Metric.CREDENTIAL_EXPIRY,
-                                Map.of(Label.SITE, role),
-                                () -> Duration.between(tenant.clock().instant(), at).toSeconds())));
-    changed.forEach(
-        (role, at) ->
-            shown.gauge(
-                Metric.CREDENTIAL_AGE,
-                Map.of(Label.SITE, role),
-                () -> Duration.between(at, tenant.clock().instant()).toSeconds()));
+        .forEach((role, cluster) ->
+            cluster
+                .credentialExpiry()
+                .ifPresent(at ->
+                    shown.gauge(
+                        Metric.CREDENTIAL_EXPIRY,
+                        Map.of(Label.SITE, role),
+                        () -> Duration.between(tenant.clock().instant(), at).toSeconds())));
+    changed.forEach((role, at) ->
+        shown.gauge(
+            Metric.CREDENTIAL_AGE,
+            Map.of(Label.SITE, role),
+            () -> Duration.between(at, tenant.clock().instant()).toSeconds()));
   }
 
   void close() {

@@ -210,10 +210,8 @@ public record NamespaceAllocation(
   private boolean meets(NamespaceAllocation other) {
     return Stream.of(requested, allocated)
         .flatMap(locations -> locations.all().stream())
-        .anyMatch(
-            namespace ->
-                other.requested.mayHavePartOf(namespace)
-                    || other.allocated.mayHavePartOf(namespace));
+        .anyMatch(namespace ->
+            other.requested.mayHavePartOf(namespace) || other.allocated.mayHavePartOf(namespace));
   }
 
   /**
@@ -225,14 +223,13 @@ public record NamespaceAllocation(
     boolean alreadyHeld = allocated.has(namespace);
     return all.stream()
         .filter(other -> !other.owner.equals(owner))
-        .anyMatch(
-            other ->
-                other.allocated.mayHavePartOf(namespace)
-                    ? !alreadyHeld || other.isBefore(this)
-                    : !alreadyHeld
-                        && other.allocated.all().isEmpty()
-                        && other.isBefore(this)
-                        && other.requested.mayHavePartOf(namespace));
+        .anyMatch(other ->
+            other.allocated.mayHavePartOf(namespace)
+                ? !alreadyHeld || other.isBefore(this)
+                : !alreadyHeld
+                    && other.allocated.all().isEmpty()
+                    && other.isBefore(this)
+                    && other.requested.mayHavePartOf(namespace));
   }
 
   private boolean isBefore(NamespaceAllocation other) {

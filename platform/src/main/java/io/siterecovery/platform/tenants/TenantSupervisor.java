@@ -109,14 +109,12 @@ public final class TenantSupervisor {
     }
     present
         .isReplaced(secret)
-        .onSuccess(
-            replaced ->
-                context.runOnContext(
-                    now -> {
-                      if (replaced && present.equals(running)) {
-                        stop(present);
-                      }
-                    }));
+        .onSuccess(replaced ->
+            context.runOnContext(now -> {
+              if (replaced && present.equals(running)) {
+                stop(present);
+              }
+            }));
   }
 
   boolean isDesired() {
@@ -177,22 +175,20 @@ public final class TenantSupervisor {
     Future<? extends Running> starting = starter.start(next);
     starting
         .timeout(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .onComplete(
-            result ->
-                context.runOnContext(
-                    now -> {
-                      busy = false;
-                      queue.startEnded();
-                      if (result.succeeded()) {
-                        started(next, result.result());
-                      } else {
-                        failed(result.cause());
-                        // After a timeout the start may still succeed. The
-                        // tenant must not run then.
-                        starting.onSuccess(Running::stop);
-                      }
-                      reconcile();
-                    }));
+        .onComplete(result ->
+            context.runOnContext(now -> {
+              busy = false;
+              queue.startEnded();
+              if (result.succeeded()) {
+                started(next, result.result());
+              } else {
+                failed(result.cause());
+                // After a timeout the start may still succeed. The
+                // tenant must not run then.
+                starting.onSuccess(Running::stop);
+              }
+              reconcile();
+            }));
   }
 
   private void started(Tenant tenant, Running now) {
@@ -223,11 +219,10 @@ public final class TenantSupervisor {
     vertx.setTimer(
         wait.toMillis() + jitter,
         fired ->
-            context.runOnContext(
-                now -> {
-                  waiting = false;
-                  reconcile();
-                }));
+            context.runOnContext(now -> {
+              waiting = false;
+              reconcile();
+            }));
     Duration doubled = wait.multipliedBy(2);
     wait = doubled.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : doubled;
   }

@@ -164,11 +164,10 @@ public final class TenantVerticle extends VerticleBase {
     return stopped
         .<Void>mapEmpty()
         .otherwiseEmpty()
-        .onComplete(
-            done -> {
-              writer.ifPresent(EventWriter::drop);
-              clusters.forEach(KubernetesCluster::close);
-            });
+        .onComplete(done -> {
+          writer.ifPresent(EventWriter::drop);
+          clusters.forEach(KubernetesCluster::close);
+        });
   }
 
   /**
@@ -177,19 +176,18 @@ public final class TenantVerticle extends VerticleBase {
    */
   private Future<Boolean> isReplaced(String secretName) {
     Promise<Boolean> result = Promise.promise();
-    context.runOnContext(
-        now -> {
-          try {
-            result.complete(hasNewKubeconfig(secretName));
-          } catch (RuntimeException | Kubeconfig.Refused e) {
-            LOG.atWarn()
-                .addKeyValue("tenant", tenant.name())
-                .addKeyValue("secret", secretName)
-                .addKeyValue("reason", e.getMessage())
-                .log("new kubeconfig rejected; still using the previous one");
-            result.complete(false);
-          }
-        });
+    context.runOnContext(now -> {
+      try {
+        result.complete(hasNewKubeconfig(secretName));
+      } catch (RuntimeException | Kubeconfig.Refused e) {
+        LOG.atWarn()
+            .addKeyValue("tenant", tenant.name())
+            .addKeyValue("secret", secretName)
+            .addKeyValue("reason", e.getMessage())
+            .log("new kubeconfig rejected; still using the previous one");
+        result.complete(false);
+      }
+    });
     return result.future();
   }
 
@@ -312,15 +310,14 @@ public final class TenantVerticle extends VerticleBase {
     return cluster
         .identify()
         .timeout(IDENTITY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .recover(
-            thrown ->
-                Future.failedFuture(
-                    thrown instanceof KubernetesFailure failure
-                        ? failure
-                        : new KubernetesFailure(
-                            KubernetesFailure.Reason.UNREACHABLE,
-                            0,
-                            "timed out waiting for a response")));
+        .recover(thrown ->
+            Future.failedFuture(
+                thrown instanceof KubernetesFailure failure
+                    ? failure
+                    : new KubernetesFailure(
+                        KubernetesFailure.Reason.UNREACHABLE,
+                        0,
+                        "timed out waiting for a response")));
   }
 
   private static boolean hasAnother(GenericKubernetesResource secret) {

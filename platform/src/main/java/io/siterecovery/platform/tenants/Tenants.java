@@ -253,10 +253,9 @@ public final class Tenants {
             clusters.foreignTo(namespace, requested));
     tenant
         .fault()
-        .ifPresent(
-            fault -> {
-              throw new IllegalArgumentException(fault);
-            });
+        .ifPresent(fault -> {
+          throw new IllegalArgumentException(fault);
+        });
     return Optional.of(tenant);
   }
 

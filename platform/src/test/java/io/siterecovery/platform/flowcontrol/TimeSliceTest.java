@@ -14,14 +14,13 @@ class TimeSliceTest {
     AtomicBoolean over = new AtomicBoolean();
     CountDownLatch busy = new CountDownLatch(Runtime.getRuntime().availableProcessors());
     for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-      Thread.startVirtualThread(
-          () -> {
-            TimeSlice slice = new TimeSlice();
-            busy.countDown();
-            while (!over.get()) {
-              slice.run(TimeSliceTest::work);
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        TimeSlice slice = new TimeSlice();
+        busy.countDown();
+        while (!over.get()) {
+          slice.run(TimeSliceTest::work);
+        }
+      });
     }
     try {
       assertThat(busy.await(20, TimeUnit.SECONDS)).isTrue();

@@ -69,18 +69,17 @@ class LazyProducerTest {
     CountDownLatch blocked = new CountDownLatch(topics);
     CompletableFuture<RecordMetadata> broker = new CompletableFuture<>();
     LazyProducer blocking =
-        new LazyProducer(
-            () ->
-                new MockProducer<>() {
-                  @Override
-                  @SuppressWarnings("UnsynchronizedOverridesSynchronized")
-                  public java.util.concurrent.Future<RecordMetadata> send(
-                      ProducerRecord<String, byte[]> record, Callback done) {
-                    blocked.countDown();
-                    broker.join();
-                    return broker;
-                  }
-                });
+        new LazyProducer(() ->
+            new MockProducer<>() {
+              @Override
+              @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+              public java.util.concurrent.Future<RecordMetadata> send(
+                  ProducerRecord<String, byte[]> record, Callback done) {
+                blocked.countDown();
+                broker.join();
+                return broker;
+              }
+            });
     Vertx vertx = Vertx.vertx();
     try {
       for (int i = 0; i < topics; i++) {

@@ -298,14 +298,11 @@ class KubernetesClusterTest extends ClusterScene {
   void futures_complete_on_the_callers_context(Vertx vertx) throws Exception {
     Context context = vertx.getOrCreateContext();
     Future<Boolean> same =
-        Future.future(
-            promise ->
-                context.runOnContext(
-                    now ->
-                        cluster
-                            .get(ResourceKind.CONFIG_MAP, "ns", "a")
-                            .onComplete(
-                                done -> promise.complete(context.equals(Vertx.currentContext())))));
+        Future.future(promise ->
+            context.runOnContext(now ->
+                cluster
+                    .get(ResourceKind.CONFIG_MAP, "ns", "a")
+                    .onComplete(done -> promise.complete(context.equals(Vertx.currentContext())))));
     assertThat(get(same)).isTrue();
   }
 

@@ -155,13 +155,11 @@ class KubernetesFollowTest extends ClusterScene {
     server.endWatches();
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                server.requests.stream()
-                    .anyMatch(
-                        r ->
-                            r.query().contains("watch=true")
-                                && r.query().contains("resourceVersion=" + version + "&")));
+        .until(() ->
+            server.requests.stream()
+                .anyMatch(r ->
+                    r.query().contains("watch=true")
+                        && r.query().contains("resourceVersion=" + version + "&")));
     assertThat(observed).containsExactly("listed", "a=1");
     assertThat(server.requests.stream().filter(r -> !r.query().contains("watch"))).hasSize(1);
   }
@@ -236,10 +234,9 @@ class KubernetesFollowTest extends ClusterScene {
     awaitSeen("a=new", "b=new", "listed", "lost UNREACHABLE", "a=old", "-b", "listed");
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(server.requests.getLast().query())
-                    .contains("resourceVersion=" + restored + "&"));
+        .untilAsserted(() ->
+            assertThat(server.requests.getLast().query())
+                .contains("resourceVersion=" + restored + "&"));
   }
 
   @Test
@@ -276,17 +273,16 @@ class KubernetesFollowTest extends ClusterScene {
     watch.close();
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              server.put("z", "1");
-              try {
-                server.emit(ScriptedApiServer.event("ADDED", server.put("a", "1")));
-                return server.watches() == 0;
-              } catch (java.io.UncheckedIOException broken) {
-                server.endWatches();
-                return true;
-              }
-            });
+        .until(() -> {
+          server.put("z", "1");
+          try {
+            server.emit(ScriptedApiServer.event("ADDED", server.put("a", "1")));
+            return server.watches() == 0;
+          } catch (java.io.UncheckedIOException broken) {
+            server.endWatches();
+            return true;
+          }
+        });
     assertThat(observed).containsExactly("listed");
   }
 

@@ -56,9 +56,9 @@ class WatchEventTest {
 
   private static String event(String type, String name, int version) {
     return """
-        {"type":"%s","object":{"apiVersion":"v1","kind":"ConfigMap","metadata":\
-        {"uid":"u","labels":{"x":"y"},"namespace":"ns","name":"%s","resourceVersion":"%d"}}}\
-        """
+    {"type":"%s","object":{"apiVersion":"v1","kind":"ConfigMap","metadata":\
+    {"uid":"u","labels":{"x":"y"},"namespace":"ns","name":"%s","resourceVersion":"%d"}}}\
+    """
         .formatted(type, name, version);
   }
 

@@ -51,13 +51,12 @@ class TenantSupervisorTest {
   void another_zone_is_another_start_after_the_stop(Vertx vertx) {
     AtomicReference<TenantSupervisor> run = new AtomicReference<>();
     Context context = vertx.getOrCreateContext();
-    context.runOnContext(
-        now -> {
-          run.set(newRun(vertx));
-          run.get().setDesired(tenant("a"));
-          run.get().setDesired(tenant("b"));
-          run.get().setDesired(tenant("c"));
-        });
+    context.runOnContext(now -> {
+      run.set(newRun(vertx));
+      run.get().setDesired(tenant("a"));
+      run.get().setDesired(tenant("b"));
+      run.get().setDesired(tenant("c"));
+    });
     await().atMost(TIMEOUT).until(() -> log.contains("started c"));
     assertThat(log).containsExactly("started a", "stopped a", "started c");
     context.runOnContext(now -> run.get().setDesired(tenant("c")));
@@ -69,13 +68,12 @@ class TenantSupervisorTest {
   void another_kubeconfig_is_another_start_and_the_same_one_is_none(Vertx vertx) {
     AtomicReference<TenantSupervisor> run = new AtomicReference<>();
     Context context = vertx.getOrCreateContext();
-    context.runOnContext(
-        now -> {
-          run.set(newRun(vertx));
-          run.get().setDesired(tenant("a"));
-          run.get().kubeconfigWritten("same");
-          run.get().kubeconfigWritten("new");
-        });
+    context.runOnContext(now -> {
+      run.set(newRun(vertx));
+      run.get().setDesired(tenant("a"));
+      run.get().kubeconfigWritten("same");
+      run.get().kubeconfigWritten("new");
+    });
     await().atMost(TIMEOUT).until(() -> log.size() == 3);
     assertThat(log).containsExactly("started a", "stopped a", "started a");
     context.runOnContext(now -> run.get().kubeconfigWritten("same"));
@@ -88,16 +86,15 @@ class TenantSupervisorTest {
     List<TenantSupervisor> runs = new CopyOnWriteArrayList<>();
     vertx
         .getOrCreateContext()
-        .runOnContext(
-            now -> {
-              TenantStartQueue line = new TenantStartQueue(1);
-              IntStream.range(0, 8)
-                  .mapToObj(i -> newRun(vertx, "stuck-" + i, line))
-                  .peek(run -> run.setDesired(tenant("stuck")))
-                  .forEach(runs::add);
-              runs.add(newRun(vertx, "last", line));
-              runs.getLast().setDesired(tenant("last"));
-            });
+        .runOnContext(now -> {
+          TenantStartQueue line = new TenantStartQueue(1);
+          IntStream.range(0, 8)
+              .mapToObj(i -> newRun(vertx, "stuck-" + i, line))
+              .peek(run -> run.setDesired(tenant("stuck")))
+              .forEach(runs::add);
+          runs.add(newRun(vertx, "last", line));
+          runs.getLast().setDesired(tenant("last"));
+        });
     await().atMost(TIMEOUT).until(() -> log.contains("started last"));
     runs.forEach(TenantSupervisor::end);
     await().atMost(TIMEOUT).until(() -> log.contains("stopped last"));
@@ -127,12 +124,11 @@ class TenantSupervisorTest {
     AtomicReference<TenantSupervisor> run = new AtomicReference<>();
     vertx
         .getOrCreateContext()
-        .runOnContext(
-            now -> {
-              TenantSupervisor made = newRun(vertx);
-              made.setDesired(tenant);
-              run.set(made);
-            });
+        .runOnContext(now -> {
+          TenantSupervisor made = newRun(vertx);
+          made.setDesired(tenant);
+          run.set(made);
+        });
     await().atMost(TIMEOUT).until(() -> run.get() != null);
     return run.get();
   }

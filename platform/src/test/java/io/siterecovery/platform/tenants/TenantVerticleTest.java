@@ -116,9 +116,9 @@ class TenantVerticleTest {
         """
             .formatted(site.server(), base64(site.certificateAuthority()), token);
     return """
-        {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "s", "namespace": "n"},
-         "data": {"kubeconfig": "%s"}}\
-        """
+    {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "s", "namespace": "n"},
+     "data": {"kubeconfig": "%s"}}\
+    """
         .formatted(base64(kubeconfig));
   }
 

@@ -377,12 +377,11 @@ public final class DefinitionCopy {
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     from.path(field)
         .properties()
-        .forEach(
-            entry -> {
-              if (kept.test(entry.getKey())) {
-                out.set(entry.getKey(), entry.getValue());
-              }
-            });
+        .forEach(entry -> {
+          if (kept.test(entry.getKey())) {
+            out.set(entry.getKey(), entry.getValue());
+          }
+        });
     if (!out.isEmpty()) {
       metadata.set(field, out);
     }

@@ -33,15 +33,14 @@ public final class PodResources {
     for (JsonNode container : podSpec.path("initContainers")) {
       boolean sidecar = container.path("restartPolicy").asText().equals("Always");
       amounts(container.path("resources").path(field))
-          .forEach(
-              (name, amount) -> {
-                if (sidecar) {
-                  running.merge(name, amount, Long::sum);
-                } else {
-                  long peak = amount + running.getOrDefault(name, 0L);
-                  starting.merge(name, peak, Math::max);
-                }
-              });
+          .forEach((name, amount) -> {
+            if (sidecar) {
+              running.merge(name, amount, Long::sum);
+            } else {
+              long peak = amount + running.getOrDefault(name, 0L);
+              starting.merge(name, peak, Math::max);
+            }
+          });
     }
     for (JsonNode container : podSpec.path("containers")) {
       amounts(container.path("resources").path(field))

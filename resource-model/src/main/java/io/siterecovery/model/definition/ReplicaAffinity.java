@@ -121,14 +121,12 @@ public final class ReplicaAffinity {
     ArrayNode terms =
         guest.withObjectProperty(AFFINITY).withObjectProperty(OF_NODES).putArray(PREFERRED);
     new TreeMap<>(weights)
-        .forEach(
-            (node, weight) -> {
-              ObjectNode preference =
-                  terms.addObject().put("weight", weight).putObject("preference");
-              preference.putArray("matchExpressions").add(rule(MARK, "NotIn", added));
-              // The label kubernetes.io/hostname can differ from the node's name.
-              preference.putArray("matchFields").add(rule("metadata.name", "In", node));
-            });
+        .forEach((node, weight) -> {
+          ObjectNode preference = terms.addObject().put("weight", weight).putObject("preference");
+          preference.putArray("matchExpressions").add(rule(MARK, "NotIn", added));
+          // The label kubernetes.io/hostname can differ from the node's name.
+          preference.putArray("matchFields").add(rule("metadata.name", "In", node));
+        });
   }
 
   private static ObjectNode rule(String key, String operator, String value) {

@@ -62,10 +62,9 @@ public final class SiteAssigned {
             .allMatch(field -> field.getKey().equals("f:loadBalancerIP"))
         && entries
             .valueStream()
-            .anyMatch(
-                other ->
-                    other.path("manager").asText().equals(manager)
-                        && other.path("subresource").asText().equals("status"));
+            .anyMatch(other ->
+                other.path("manager").asText().equals(manager)
+                    && other.path("subresource").asText().equals("status"));
   }
 
   /** The {@code spec.loadBalancerIP} of a Service, unless a controller has assigned it. */

@@ -64,10 +64,9 @@ public final class VolumeMigration {
   private static boolean has(JsonNode vm, String condition) {
     return vm.at("/status/conditions")
         .valueStream()
-        .anyMatch(
-            one ->
-                one.path("type").asText().equals(condition)
-                    && one.path("status").asText().equals("True"));
+        .anyMatch(one ->
+            one.path("type").asText().equals(condition)
+                && one.path("status").asText().equals("True"));
   }
 
   private VolumeMigration() {}

@@ -66,10 +66,9 @@ class CrdFilesTest {
   void key_of_a_list_is_required(Crd crd) {
     rootSchema(crd)
         .findParents("x-kubernetes-list-map-keys")
-        .forEach(
-            list ->
-                assertThat(list.path("items").path("required").toString())
-                    .contains(list.path("x-kubernetes-list-map-keys").get(0).toString()));
+        .forEach(list ->
+            assertThat(list.path("items").path("required").toString())
+                .contains(list.path("x-kubernetes-list-map-keys").get(0).toString()));
   }
 
   static Stream<Crd> all() {
@@ -84,13 +83,12 @@ class CrdFilesTest {
     schema
         .path("properties")
         .properties()
-        .forEach(
-            property -> {
-              String name = path + "." + property.getKey();
-              assertThat(property.getValue().path("description").asText()).as(name).isNotBlank();
-              assertDescribed(name, property.getValue());
-              assertDescribed(name + "[]", property.getValue().path("items"));
-            });
+        .forEach(property -> {
+          String name = path + "." + property.getKey();
+          assertThat(property.getValue().path("description").asText()).as(name).isNotBlank();
+          assertDescribed(name, property.getValue());
+          assertDescribed(name + "[]", property.getValue().path("items"));
+        });
   }
 
   private static Map<String, String> filesOf(Path folder) throws IOException {

@@ -131,13 +131,11 @@ public final class EmbeddedKafka implements AutoCloseable {
     FaultHandlerFactory faults = (name, fatal, action) -> new LoggingFaultHandler(name, action);
     Map<String, Object> all =
         BrokerSettings.of(log, port, controllerPort, adminPassword, Uuid.randomUuid().toString());
-    settings.forEach(
-        (name, value) ->
-            all.merge(
-                name,
-                value,
-                (ours, theirs) ->
-                    BrokerSettings.LISTS.contains(name) ? ours + "," + theirs : theirs));
+    settings.forEach((name, value) ->
+        all.merge(
+            name,
+            value,
+            (ours, theirs) -> BrokerSettings.LISTS.contains(name) ? ours + "," + theirs : theirs));
     SharedServer shared =
         new SharedServer(
             new KafkaConfig(all, false),
@@ -150,7 +148,8 @@ public final class EmbeddedKafka implements AutoCloseable {
             faults,
             sockets);
     ControllerServer controller =
-        new ControllerServer(shared, KafkaRaftServer.configSchema(), BootstrapMetadata.fromDirectory(log));
+        new ControllerServer(
+            shared, KafkaRaftServer.configSchema(), BootstrapMetadata.fromDirectory(log));
     BrokerServer broker = new BrokerServer(shared);
     try {
       controller.startup();

@@ -110,12 +110,11 @@ public final class KafkaAccess {
   public void allow(String user, ResourcePattern pattern, Set<AclOperation> operations) {
     Set<AclBinding> desired =
         operations.stream()
-            .map(
-                operation ->
-                    new AclBinding(
-                        pattern,
-                        new AccessControlEntry(
-                            "User:" + user, "*", operation, AclPermissionType.ALLOW)))
+            .map(operation ->
+                new AclBinding(
+                    pattern,
+                    new AccessControlEntry(
+                        "User:" + user, "*", operation, AclPermissionType.ALLOW)))
             .collect(Collectors.toSet());
     get(admin.createAcls(desired).all());
     until(

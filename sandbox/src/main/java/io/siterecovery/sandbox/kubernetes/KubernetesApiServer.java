@@ -205,16 +205,13 @@ public final class KubernetesApiServer implements AutoCloseable {
     cluster
         .store()
         .snapshot()
-        .forEach(
-            (table, listing) ->
-                listing
-                    .objects()
-                    .forEach(
-                        stored ->
-                            all.add(
-                                new StoredObject(
-                                    table.resource(),
-                                    new String(stored.utf8(), StandardCharsets.UTF_8)))));
+        .forEach((table, listing) ->
+            listing
+                .objects()
+                .forEach(stored ->
+                    all.add(
+                        new StoredObject(
+                            table.resource(), new String(stored.utf8(), StandardCharsets.UTF_8)))));
     all.sort(Comparator.comparing(stored -> !stored.resource().startsWith(DEFINITIONS)));
     return all;
   }

@@ -64,14 +64,13 @@ final class Guest implements AutoCloseable {
     events.send("drbdsetup events2\n");
     Thread.ofVirtual()
         .name("lab-events")
-        .start(
-            () -> {
-              try (events) {
-                events.follow(line -> view.accept(line).ifPresent(changed));
-              } catch (IOException e) {
-                LoggerFactory.getLogger(Guest.class).atDebug().setCause(e).log("guest ended");
-              }
-            });
+        .start(() -> {
+          try (events) {
+            events.follow(line -> view.accept(line).ifPresent(changed));
+          } catch (IOException e) {
+            LoggerFactory.getLogger(Guest.class).atDebug().setCause(e).log("guest ended");
+          }
+        });
   }
 
   /** One at a time, because QEMU's forwarded port has a backlog of one connection. */
@@ -95,12 +94,11 @@ final class Guest implements AutoCloseable {
 
   /** Calls {@code action} if the guest ends although it has power, as after a kernel panic. */
   void onCrash(Runnable action) {
-    qemu.onExit(
-        () -> {
-          if (!unplugged.get()) {
-            action.run();
-          }
-        });
+    qemu.onExit(() -> {
+      if (!unplugged.get()) {
+        action.run();
+      }
+    });
   }
 
   /** To the other guests it is off from now on. */

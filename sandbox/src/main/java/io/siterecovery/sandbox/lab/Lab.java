@@ -101,10 +101,8 @@ public final class Lab implements DrbdHosts {
   public List<String> faults() {
     Stream<String> doubled =
         doubleUses().stream()
-            .map(
-                use ->
-                    "%s was opened on %s while in use elsewhere"
-                        .formatted(use.resource(), use.node()));
+            .map(use ->
+                "%s was opened on %s while in use elsewhere".formatted(use.resource(), use.node()));
     return Stream.of(writers.lost().stream(), doubled, crashes.stream())
         .flatMap(lines -> lines)
         .toList();
@@ -415,10 +413,9 @@ public final class Lab implements DrbdHosts {
     try {
       CompletableFuture.allOf(
               nodes.stream()
-                  .map(
-                      node ->
-                          CompletableFuture.runAsync(
-                              () -> action.accept(node), Thread::startVirtualThread))
+                  .map(node ->
+                      CompletableFuture.runAsync(
+                          () -> action.accept(node), Thread::startVirtualThread))
                   .toArray(CompletableFuture<?>[]::new))
           .join();
     } catch (CompletionException e) {

@@ -31,7 +31,8 @@ public record LabFiles(Path kernel, SequencedMap<String, Path> modules, List<Pat
         modules/   its modules and those of DRBD 9 for it, uncompressed
         bin/       busybox, and drbdsetup, drbdmeta and drbdadm 9.29 or later
       LINBIT offers DRBD 9 and its tools at https://linbit.com/drbd/
-      See docs/internals/lab.md.""";
+      See docs/internals/lab.md.\
+      """;
 
   private static final List<String> PROGRAMS =
       List.of("busybox", "drbdsetup", "drbdmeta", "drbdadm");

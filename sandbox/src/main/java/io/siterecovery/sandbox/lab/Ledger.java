@@ -62,12 +62,11 @@ final class Ledger {
       }
       offset += line.length() + 1;
     }
-    wanted.forEach(
-        (slot, number) -> {
-          if (found.getOrDefault(slot, -1L) < number && expected.remove(slot, number)) {
-            lost++;
-          }
-        });
+    wanted.forEach((slot, number) -> {
+      if (found.getOrDefault(slot, -1L) < number && expected.remove(slot, number)) {
+        lost++;
+      }
+    });
   }
 
   synchronized long acknowledgedBlocks() {

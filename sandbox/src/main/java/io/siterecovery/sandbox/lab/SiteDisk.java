@@ -67,11 +67,9 @@ final class SiteDisk {
     return IntStream.range(0, MAX_VOLUMES)
         .filter(number -> !volumes.containsValue(number))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new LabFailure(
-                    "a site in the lab has at most %d volumes. Use fewer VMs"
-                        .formatted(MAX_VOLUMES)));
+        .orElseThrow(() ->
+            new LabFailure(
+                "a site in the lab has at most %d volumes. Use fewer VMs".formatted(MAX_VOLUMES)));
   }
 
   private static long offset(int number) {

@@ -98,21 +98,19 @@ final class Writers implements WriteLog {
 
   void close(Place location) {
     at(location)
-        .ifPresent(
-            writer -> {
-              writer.close();
-              forget(location, writer);
-            });
+        .ifPresent(writer -> {
+          writer.close();
+          forget(location, writer);
+        });
   }
 
   synchronized void poweredOff(String node) {
-    open.forEach(
-        (location, writer) -> {
-          if (location.node().equals(node)) {
-            writer.abandon();
-            forget(location, writer);
-          }
-        });
+    open.forEach((location, writer) -> {
+      if (location.node().equals(node)) {
+        writer.abandon();
+        forget(location, writer);
+      }
+    });
   }
 
   private synchronized void forget(Place location, Writer writer) {
@@ -221,15 +219,14 @@ final class Writers implements WriteLog {
   public List<String> lost() {
     List<String> lines = new ArrayList<>(withoutDisk);
     new TreeMap<>(ledgers)
-        .forEach(
-            (name, ledger) -> {
-              long lost = lostBlocks(ledger);
-              if (lost > 0) {
-                lines.add(
-                    "%s lost %d of %d acknowledged blocks"
-                        .formatted(name.replace(DRBD, ""), lost, ledger.acknowledgedBlocks()));
-              }
-            });
+        .forEach((name, ledger) -> {
+          long lost = lostBlocks(ledger);
+          if (lost > 0) {
+            lines.add(
+                "%s lost %d of %d acknowledged blocks"
+                    .formatted(name.replace(DRBD, ""), lost, ledger.acknowledgedBlocks()));
+          }
+        });
     return lines;
   }
 }

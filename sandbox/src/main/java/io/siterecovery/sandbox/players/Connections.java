@@ -336,12 +336,11 @@ final class Connections {
     resource
         .running()
         .filter(r -> !r.equals(primary) && r.upToDate() && isBehindAPrimary(r))
-        .forEach(
-            r -> {
-              outdate(r);
-              r.notifyPeers();
-              event();
-            });
+        .forEach(r -> {
+          outdate(r);
+          r.notifyPeers();
+          event();
+        });
   }
 
   private static boolean isBehindAPrimary(Replica replica) {

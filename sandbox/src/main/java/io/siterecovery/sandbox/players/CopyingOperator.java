@@ -39,13 +39,12 @@ final class CopyingOperator {
     Map<String, Map<OperatorSite, ObjectNode>> all = new TreeMap<>();
     for (OperatorSite site : sites) {
       site.volumes()
-          .forEach(
-              (name, volume) -> {
-                String finalizer = volume.at("/metadata/finalizers/0").asText();
-                if (finalizer.equals(OperatorSite.FINALIZER) || (takesNew && finalizer.isEmpty())) {
-                  all.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put(site, volume);
-                }
-              });
+          .forEach((name, volume) -> {
+            String finalizer = volume.at("/metadata/finalizers/0").asText();
+            if (finalizer.equals(OperatorSite.FINALIZER) || (takesNew && finalizer.isEmpty())) {
+              all.computeIfAbsent(name, _ -> new LinkedHashMap<>()).put(site, volume);
+            }
+          });
     }
     for (var volume : all.entrySet()) {
       DrbdOperator.attempt(() -> reconcile(volume.getKey(), volume.getValue()));

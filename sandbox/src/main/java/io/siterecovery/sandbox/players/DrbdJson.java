@@ -22,22 +22,23 @@ final class DrbdJson {
 
   private static String resourceStatus(Replica r) {
     return """
-        {
-          "name": "%s",
-          "node-id": %d,
-          "role": "%s",
-          "suspended": %s,
-          "suspended-user": %s,
-          "suspended-no-data": false,
-          "suspended-fencing": false,
-          "suspended-quorum": %s,
-          "force-io-failures": %s,
-          "write-ordering": "%s",
-          "devices": [
-        %s ],
-          "connections": [
-        %s ]
-        }"""
+    {
+      "name": "%s",
+      "node-id": %d,
+      "role": "%s",
+      "suspended": %s,
+      "suspended-user": %s,
+      "suspended-no-data": false,
+      "suspended-fencing": false,
+      "suspended-quorum": %s,
+      "force-io-failures": %s,
+      "write-ordering": "%s",
+      "devices": [
+    %s ],
+      "connections": [
+    %s ]
+    }\
+    """
         .formatted(
             r.resource.name,
             r.nodeId,
@@ -53,21 +54,22 @@ final class DrbdJson {
 
   private static String deviceStatus(Replica r, Device d) {
     return """
-        {
-          "volume": %d,
-          "minor": %d,
-          "disk-state": "%s",
-          "client": %s,
-          "open": %s,
-          "quorum": %s,
-          "size": %d,
-          "read": %d,
-          "written": %d,
-          "al-writes": 0,
-          "bm-writes": 0,
-          "upper-pending": 0,
-          "lower-pending": 0
-        }"""
+    {
+      "volume": %d,
+      "minor": %d,
+      "disk-state": "%s",
+      "client": %s,
+      "open": %s,
+      "quorum": %s,
+      "size": %d,
+      "read": %d,
+      "written": %d,
+      "al-writes": 0,
+      "bm-writes": 0,
+      "upper-pending": 0,
+      "lower-pending": 0
+    }\
+    """
         .formatted(
             d.volume.number(),
             d.volume.minor(),
@@ -82,32 +84,33 @@ final class DrbdJson {
 
   private static String connectionStatus(PeerLink l) {
     return """
+        {
+          "peer-node-id": %d,
+          "name": "%s",
+          "connection-state": "%s",\s
+          "congested": false,
+          "peer-role": "%s",
+          "tls": false,
+          "ap-in-flight": %d,
+          "rs-in-flight": 0,
+          "paths": [
             {
-              "peer-node-id": %d,
-              "name": "%s",
-              "connection-state": "%s",\s
-              "congested": false,
-              "peer-role": "%s",
-              "tls": false,
-              "ap-in-flight": %d,
-              "rs-in-flight": 0,
-              "paths": [
-                {
-                  "this_host": {
-                    "address": "%s",
-                    "port": %s,
-                    "family": "ipv4"
-                  },
-                  "remote_host": {
-                    "address": "%s",
-                    "port": %s,
-                    "family": "ipv4"
-                  },
-                  "established": %s
-                } ],
-              "peer_devices": [
-        %s ]
-            }"""
+              "this_host": {
+                "address": "%s",
+                "port": %s,
+                "family": "ipv4"
+              },
+              "remote_host": {
+                "address": "%s",
+                "port": %s,
+                "family": "ipv4"
+              },
+              "established": %s
+            } ],
+          "peer_devices": [
+    %s ]
+        }\
+    """
         .formatted(
             l.peer.nodeId,
             l.peer.node,
@@ -124,21 +127,22 @@ final class DrbdJson {
 
   private static String peerDeviceStatus(PeerLink l, PeerDevice d) {
     return """
-        {
-          "volume": %d,
-          "replication-state": "%s",
-          "peer-disk-state": "%s",
-          "peer-client": %s,
-          "resync-suspended": "no",
-          "received": %d,
-          "sent": %d,
-          "out-of-sync": %d,
-          "pending": 0,
-          "unacked": 0,
-          "has-sync-details": false,
-          "has-online-verify-details": false,
-          "percent-in-sync": %s
-        }"""
+    {
+      "volume": %d,
+      "replication-state": "%s",
+      "peer-disk-state": "%s",
+      "peer-client": %s,
+      "resync-suspended": "no",
+      "received": %d,
+      "sent": %d,
+      "out-of-sync": %d,
+      "pending": 0,
+      "unacked": 0,
+      "has-sync-details": false,
+      "has-online-verify-details": false,
+      "percent-in-sync": %s
+    }\
+    """
         .formatted(
             d.volume.number(),
             l.replication,
@@ -155,31 +159,32 @@ final class DrbdJson {
     boolean majority = options.quorum() == ResourceDefinition.Quorum.MAJORITY;
     boolean fails = majority && options.onNoQuorum() == ResourceDefinition.OnNoQuorum.IO_ERROR;
     return """
-        {
-            "resource": "%s",
-            "options": {
-                "cpu-mask": "",
-                "on-no-data-accessible": "io-error",
-                "auto-promote": true,
-                "peer-ack-window": "4096s",
-                "peer-ack-delay": 100,
-                "twopc-timeout": 300,
-                "auto-promote-timeout": 20,
-                "quorum": "%s",
-                "on-no-quorum": "%s",
-                "quorum-minimum-redundancy": "off",
-                "on-suspended-primary-outdated": "%s"
-            },
-            "_this_host": {
-                "node-id": %d,
-                "volumes": [
-        %s
-                ]
-            },
-            "connections": [
-        %s
+    {
+        "resource": "%s",
+        "options": {
+            "cpu-mask": "",
+            "on-no-data-accessible": "io-error",
+            "auto-promote": true,
+            "peer-ack-window": "4096s",
+            "peer-ack-delay": 100,
+            "twopc-timeout": 300,
+            "auto-promote-timeout": 20,
+            "quorum": "%s",
+            "on-no-quorum": "%s",
+            "quorum-minimum-redundancy": "off",
+            "on-suspended-primary-outdated": "%s"
+        },
+        "_this_host": {
+            "node-id": %d,
+            "volumes": [
+    %s
             ]
-        }"""
+        },
+        "connections": [
+    %s
+        ]
+    }\
+    """
         .formatted(
             r.resource.name,
             majority ? "majority" : "off",
@@ -192,33 +197,35 @@ final class DrbdJson {
 
   private static String volumeConfiguration(Replica r, Volume v) {
     return """
-        {
-            "volume_nr": %d,
-            "device_minor": %d,
-            "backing-disk": "%s",
-            "meta-disk": "internal"
-        }"""
+    {
+        "volume_nr": %d,
+        "device_minor": %d,
+        "backing-disk": "%s",
+        "meta-disk": "internal"
+    }\
+    """
         .formatted(v.number(), v.minor(), r.backingDevice(v));
   }
 
   private static String connectionConfiguration(PeerLink l) {
     return """
-        {
-            "_peer_node_id": %d,
-            "path": {
-                "_this_host": "ipv4 %s",
-                "_remote_host": "ipv4 %s"
-            },
-            "net": {
-                "protocol": "%s",
-                "allow-two-primaries": %s,
-                "after-sb-0pri": "disconnect",
-                "after-sb-1pri": "disconnect",
-                "after-sb-2pri": "disconnect",
-                "rr-conflict": "%s",
-                "_name": "%s"
-            }%s
-        }"""
+    {
+        "_peer_node_id": %d,
+        "path": {
+            "_this_host": "ipv4 %s",
+            "_remote_host": "ipv4 %s"
+        },
+        "net": {
+            "protocol": "%s",
+            "allow-two-primaries": %s,
+            "after-sb-0pri": "disconnect",
+            "after-sb-1pri": "disconnect",
+            "after-sb-2pri": "disconnect",
+            "rr-conflict": "%s",
+            "_name": "%s"
+        }%s
+    }\
+    """
         .formatted(
             l.peer.nodeId,
             l.local,

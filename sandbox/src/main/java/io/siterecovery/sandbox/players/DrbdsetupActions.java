@@ -100,12 +100,11 @@ final class DrbdsetupActions {
           case "invalidate-remote" ->
               onVolume(l -> l.owner.resource.resyncs.copyMarked(l.owner, l::equals));
           case "del-path" ->
-              onLink(
-                  l ->
-                      invalid(
-                          l.standAlone
-                              ? "no such path"
-                              : "Can not delete last path, use disconnect first!"));
+              onLink(l ->
+                  invalid(
+                      l.standAlone
+                          ? "no such path"
+                          : "Can not delete last path, use disconnect first!"));
           default -> onLink(this::setProtocol);
         };
     return DrbdCommand.respond(resource, refusal);
@@ -115,11 +114,10 @@ final class DrbdsetupActions {
   private Output refuseOtherNetwork(String command) {
     return DrbdCommand.respond(
         resource,
-        onLink(
-            link ->
-                command.equals("connect") && !link.standAlone
-                    ? Optional.of(ConnectionCommands.CONFIGURED)
-                    : invalid("connection assigned to a different network namespace")));
+        onLink(link ->
+            command.equals("connect") && !link.standAlone
+                ? Optional.of(ConnectionCommands.CONFIGURED)
+                : invalid("connection assigned to a different network namespace")));
   }
 
   private static Optional<String> invalid(String why) {
@@ -167,11 +165,10 @@ final class DrbdsetupActions {
 
   /** The model has one state for all volumes of a link, so the last volume stands for them. */
   private Optional<String> onVolume(Function<PeerLink, Optional<String>> command) {
-    return onLink(
-        link ->
-            link.devices.getLast().volume.number() == numbers.get(1)
-                ? command.apply(link)
-                : Optional.empty());
+    return onLink(link ->
+        link.devices.getLast().volume.number() == numbers.get(1)
+            ? command.apply(link)
+            : Optional.empty());
   }
 
   private Optional<PeerLink> link(Replica replica) {

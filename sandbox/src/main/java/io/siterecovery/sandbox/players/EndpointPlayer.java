@@ -48,9 +48,8 @@ final class EndpointPlayer implements WorkQueue.Work {
             .map(vmi -> vmi.<String>get("status", "interfaces", 0, "ipAddress"))
             .filter(Objects::nonNull)
             .sorted()
-            .map(
-                address ->
-                    Map.of("addresses", List.of(address), "conditions", Map.of("ready", true)))
+            .map(address ->
+                Map.of("addresses", List.of(address), "conditions", Map.of("ready", true)))
             .toList();
     if (endpoints.equals(written.get(uid))) {
       return true;

@@ -85,11 +85,10 @@ record FillPodPlayer(
   /** The volume was provisioned on the pod's node, which may no longer be the first choice. */
   private Optional<String> replicaNode(PersistentVolume volume) {
     return Disk.drbd(volume)
-        .flatMap(
-            disk ->
-                machines.stream()
-                    .filter(node -> drbd.isPowered(node) && drbd.hasDisk(node, disk.resource()))
-                    .findFirst());
+        .flatMap(disk ->
+            machines.stream()
+                .filter(node -> drbd.isPowered(node) && drbd.hasDisk(node, disk.resource()))
+                .findFirst());
   }
 
   private boolean isSchedulable(String machine) {

@@ -107,21 +107,16 @@ final class GroupSnapshotPlayer implements AutoCloseable {
     JsonNode wanted = snapshot.at("/spec/source/selector/matchExpressions/0");
     List<String> values = wanted.path("values").valueStream().map(JsonNode::asText).toList();
     return view.claims.all().stream()
-        .filter(
-            pvc ->
-                pvc.getMetadata()
-                    .getNamespace()
-                    .equals(snapshot.at("/metadata/namespace").asText()))
-        .filter(
-            pvc ->
-                values.contains(
-                    pvc.getMetadata().getLabels().getOrDefault(wanted.path("key").asText(), "-")))
-        .flatMap(
-            pvc ->
-                Optional.ofNullable(pvc.getSpec().getVolumeName())
-                    .flatMap(name -> view.volumes.get(null, name))
-                    .flatMap(Disk::drbd)
-                    .stream())
+        .filter(pvc ->
+            pvc.getMetadata().getNamespace().equals(snapshot.at("/metadata/namespace").asText()))
+        .filter(pvc ->
+            values.contains(
+                pvc.getMetadata().getLabels().getOrDefault(wanted.path("key").asText(), "-")))
+        .flatMap(pvc ->
+            Optional.ofNullable(pvc.getSpec().getVolumeName())
+                .flatMap(name -> view.volumes.get(null, name))
+                .flatMap(Disk::drbd)
+                .stream())
         .map(Disk.DrbdVolume::resource)
         .distinct()
         .toList();

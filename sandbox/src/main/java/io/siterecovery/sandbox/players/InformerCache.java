@@ -63,14 +63,13 @@ final class InformerCache<T extends HasMetadata> implements AutoCloseable {
     SharedIndexInformer<T> fresh = informers.get();
     var _ =
         follow(fresh)
-            .thenRun(
-                () -> {
-                  List<T> before = old.getStore().list();
-                  informer = fresh;
-                  old.close();
-                  before.forEach(changed);
-                  fresh.getStore().list().forEach(changed);
-                });
+            .thenRun(() -> {
+              List<T> before = old.getStore().list();
+              informer = fresh;
+              old.close();
+              before.forEach(changed);
+              fresh.getStore().list().forEach(changed);
+            });
   }
 
   Optional<T> get(@Nullable String namespace, String name) {
@@ -90,14 +89,13 @@ final class InformerCache<T extends HasMetadata> implements AutoCloseable {
   private List<T> withOwn(List<T> cached, Predicate<T> wanted) {
     var byKey = new HashMap<String, @Nullable T>();
     cached.forEach(o -> byKey.put(key(o), o));
-    own.forEach(
-        (key, mine) -> {
-          T written = mine.object();
-          if (written != null && wanted.test(written)) {
-            byKey.computeIfAbsent(key, informer.getStore()::getByKey);
-            byKey.putIfAbsent(key, null);
-          }
-        });
+    own.forEach((key, mine) -> {
+      T written = mine.object();
+      if (written != null && wanted.test(written)) {
+        byKey.computeIfAbsent(key, informer.getStore()::getByKey);
+        byKey.putIfAbsent(key, null);
+      }
+    });
     return byKey.entrySet().stream()
         .map(e -> Optional.ofNullable(newest(e.getKey(), e.getValue())))
         .flatMap(Optional::stream)

@@ -166,10 +166,9 @@ final class KubeVirtCrds {
     JsonNode conditions = MAPPER.readTree(response.body()).at("/status/conditions");
     return conditions
         .valueStream()
-        .anyMatch(
-            c ->
-                c.path("type").asText().equals("Established")
-                    && c.path("status").asText().equals("True"));
+        .anyMatch(c ->
+            c.path("type").asText().equals("Established")
+                && c.path("status").asText().equals("True"));
   }
 
   private static Map<String, ?> virtualMachine() {

@@ -58,13 +58,11 @@ record KubeletFiles(String node, DrbdHosts hosts, HolderPlayer holders) implemen
     StringBuilder lines = new StringBuilder();
     holders
         .volumes(node)
-        .forEach(
-            (pod, volumes) ->
-                volumes.forEach(
-                    volume ->
-                        lines.append(
-                            "90 30 0:5 /disk %s%s/dev/%s rw - devtmpfs udev rw\n"
-                                .formatted(DEVICES, volume, pod))));
+        .forEach((pod, volumes) ->
+            volumes.forEach(volume ->
+                lines.append(
+                    "90 30 0:5 /disk %s%s/dev/%s rw - devtmpfs udev rw\n"
+                        .formatted(DEVICES, volume, pod))));
     return lines.toString();
   }
 

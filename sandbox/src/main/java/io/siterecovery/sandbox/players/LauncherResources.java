@@ -33,12 +33,11 @@ final class LauncherResources {
         .or(() -> Optional.ofNullable(limits.get("memory")))
         .or(() -> Optional.ofNullable(vmi.get("spec", "domain", "memory", "guest")))
         .map(LauncherResources::bytes)
-        .ifPresent(
-            memory -> {
-              long overhead = (280 + 8 * vcpus) * MIB + memory / 512;
-              requests.put("memory", Long.toString(memory + overhead));
-              limit.ifPresent(max -> limits.put("memory", Long.toString(max + overhead)));
-            });
+        .ifPresent(memory -> {
+          long overhead = (280 + 8 * vcpus) * MIB + memory / 512;
+          requests.put("memory", Long.toString(memory + overhead));
+          limit.ifPresent(max -> limits.put("memory", Long.toString(max + overhead)));
+        });
     requests.putIfAbsent("cpu", limits.getOrDefault("cpu", 100 * vcpus + "m"));
     return limits.isEmpty()
         ? Map.of("requests", requests)

@@ -93,11 +93,10 @@ final class LinstorCsi {
   private long users(Disk disk) {
     var claim = disk.claim().getMetadata();
     return view.launcherPodsUsing(claim.getNamespace(), claim.getName()).stream()
-        .filter(
-            pod ->
-                pod.getStatus() == null
-                    || !List.of("Succeeded", "Failed")
-                        .contains(String.valueOf(pod.getStatus().getPhase())))
+        .filter(pod ->
+            pod.getStatus() == null
+                || !List.of("Succeeded", "Failed")
+                    .contains(String.valueOf(pod.getStatus().getPhase())))
         .map(pod -> pod.getMetadata().getLabels().get(KubeVirt.VM_LABEL))
         .distinct()
         .count();
@@ -106,12 +105,10 @@ final class LinstorCsi {
   private Optional<Pod> ready(String name) {
     return view.otherPods
         .get(NAMESPACE, name)
-        .filter(
-            pod ->
-                pod.getStatus() != null
-                    && pod.getStatus().getConditions().stream()
-                        .anyMatch(
-                            c -> c.getType().equals("Ready") && c.getStatus().equals("True")));
+        .filter(pod ->
+            pod.getStatus() != null
+                && pod.getStatus().getConditions().stream()
+                    .anyMatch(c -> c.getType().equals("Ready") && c.getStatus().equals("True")));
   }
 
   private void start(String name, String component, Map<String, ?> spec)

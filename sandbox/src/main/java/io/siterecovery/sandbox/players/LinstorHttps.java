@@ -95,13 +95,12 @@ public final class LinstorHttps implements AutoCloseable {
     }
     request
         .body()
-        .compose(
-            body ->
-                // Calls that hang must not hold up the others.
-                Future.fromCompletionStage(
-                    CompletableFuture.supplyAsync(
-                        () -> respond(request, body), Thread::startVirtualThread),
-                    vertx.getOrCreateContext()))
+        .compose(body ->
+            // Calls that hang must not hold up the others.
+            Future.fromCompletionStage(
+                CompletableFuture.supplyAsync(
+                    () -> respond(request, body), Thread::startVirtualThread),
+                vertx.getOrCreateContext()))
         .onComplete(
             response -> send(request, response), _ -> request.response().setStatusCode(500).end());
   }

@@ -114,12 +114,11 @@ final class LocalContainer implements AutoCloseable {
     String expanded =
         REFERENCE
             .matcher(text)
-            .replaceAll(
-                found ->
-                    Matcher.quoteReplacement(
-                        found.group(1) == null
-                            ? "$"
-                            : variables.getOrDefault(found.group(1), found.group())));
+            .replaceAll(found ->
+                Matcher.quoteReplacement(
+                    found.group(1) == null
+                        ? "$"
+                        : variables.getOrDefault(found.group(1), found.group())));
     return mounts.entrySet().stream()
         .filter(mount -> expanded.startsWith(mount.getKey() + "/"))
         .findFirst()

@@ -92,12 +92,11 @@ public final class PiraeusController implements AutoCloseable {
     await(
         admin
             .create(kind, KubernetesJson.object(object))
-            .recover(
-                failure ->
-                    failure instanceof KubernetesFailure refused
-                            && refused.reason() == KubernetesFailure.Reason.ALREADY_EXISTS
-                        ? admin.mergePatch(kind, in, name, object)
-                        : Future.failedFuture(failure)));
+            .recover(failure ->
+                failure instanceof KubernetesFailure refused
+                        && refused.reason() == KubernetesFailure.Reason.ALREADY_EXISTS
+                    ? admin.mergePatch(kind, in, name, object)
+                    : Future.failedFuture(failure)));
   }
 
   private static void await(Future<?> call) {

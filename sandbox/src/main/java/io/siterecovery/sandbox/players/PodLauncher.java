@@ -133,14 +133,13 @@ final class PodLauncher {
       }
       calls.add(
           api.delete(path(pod), pod.getMetadata().getUid())
-              .thenApply(
-                  a -> {
-                    boolean gone = a.ok() || a.missing() || a.conflict();
-                    if (gone) {
-                      view.pods.deleted(pod);
-                    }
-                    return gone;
-                  }));
+              .thenApply(a -> {
+                boolean gone = a.ok() || a.missing() || a.conflict();
+                if (gone) {
+                  view.pods.deleted(pod);
+                }
+                return gone;
+              }));
     }
     boolean all = true;
     for (CompletableFuture<Boolean> call : calls) {
@@ -196,13 +195,7 @@ final class PodLauncher {
             "ownerReferences",
             List.of(owner("VirtualMachineInstance", vm.name(), uid))),
         "spec",
-        Map.of(
-            "restartPolicy",
-            "Never",
-            "containers",
-            containers(vmi),
-            "volumes",
-            volumes));
+        Map.of("restartPolicy", "Never", "containers", containers(vmi), "volumes", volumes));
   }
 
   /** A real API server serves only the logs of containers that the pod has. */

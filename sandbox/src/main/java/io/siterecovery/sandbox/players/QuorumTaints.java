@@ -66,11 +66,10 @@ final class QuorumTaints {
                     Map.of("resourceVersion", node.getMetadata().getResourceVersion()),
                     "spec",
                     Map.of("taints", taints)))
-            .thenAccept(
-                (Response response) -> {
-                  if (response.ok()) {
-                    view.nodes.wrote(api.read(response, Node.class));
-                  }
-                });
+            .thenAccept((Response response) -> {
+              if (response.ok()) {
+                view.nodes.wrote(api.read(response, Node.class));
+              }
+            });
   }
 }

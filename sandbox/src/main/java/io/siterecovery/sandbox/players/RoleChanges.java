@@ -141,8 +141,9 @@ final class RoleChanges {
 
   private static String opener(Device device) {
     return """
-        /dev/drbd%d open_cnt:1, writable:1; list of openers follows
-        drbd%1$d opened by qemu-kvm (pid %1$d) at %s"""
+    /dev/drbd%d open_cnt:1, writable:1; list of openers follows
+    drbd%1$d opened by qemu-kvm (pid %1$d) at %s\
+    """
         .formatted(device.volume.minor(), OPENED_AT.format(device.openedAt));
   }
 

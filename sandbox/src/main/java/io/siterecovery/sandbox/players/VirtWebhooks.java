@@ -40,10 +40,9 @@ record VirtWebhooks(BooleanSupplier isUp) implements AdmissionWebhook {
         && before != null
         && after != null
         && VmRevisions.FIELDS.stream()
-            .anyMatch(
-                field ->
-                    isRenamedWhilePinned(
-                        before.path("spec").path(field), after.path("spec").path(field)))) {
+            .anyMatch(field ->
+                isRenamedWhilePinned(
+                    before.path("spec").path(field), after.path("spec").path(field)))) {
       throw new ApiError(
           422,
           "Invalid",

@@ -60,15 +60,14 @@ final class VmInstances {
     return api.merge(
             KubeVirt.vmiPath(key.namespace(), key.name()),
             Map.of("metadata", metadata, "status", status))
-        .thenApply(
-            a -> {
-              if (a.ok()) {
-                view.vmis.wrote(api.read(a, GenericKubernetesResource.class));
-              } else if (a.missing()) {
-                view.vmis.deleted(vmi);
-              }
-              return a.ok();
-            });
+        .thenApply(a -> {
+          if (a.ok()) {
+            view.vmis.wrote(api.read(a, GenericKubernetesResource.class));
+          } else if (a.missing()) {
+            view.vmis.deleted(vmi);
+          }
+          return a.ok();
+        });
   }
 
   /** Returns true if the VMI has exactly these finalizers afterwards, or is gone. */

@@ -144,10 +144,9 @@ final class VmPlayer implements WorkQueue.Work {
     }
     return vm.filter(v -> v.getMetadata().getUid().equals(owner.get()))
         .filter(v -> !KubeVirt.isDeleting(v))
-        .filter(
-            v ->
-                KubeVirt.desiredState(v) != DesiredState.STOP
-                    && !StateChangeRequests.of(v).stopsNext(vmi))
+        .filter(v ->
+            KubeVirt.desiredState(v) != DesiredState.STOP
+                && !StateChangeRequests.of(v).stopsNext(vmi))
         .isPresent();
   }
 
@@ -158,10 +157,9 @@ final class VmPlayer implements WorkQueue.Work {
     boolean start =
         wanted
             .filter(v -> !KubeVirt.isDeleting(v))
-            .filter(
-                v ->
-                    KubeVirt.hasStartRequest(v)
-                        || (KubeVirt.desiredState(v) == DesiredState.RUN && !KubeVirt.isLeftOff(v)))
+            .filter(v ->
+                KubeVirt.hasStartRequest(v)
+                    || (KubeVirt.desiredState(v) == DesiredState.RUN && !KubeVirt.isLeftOff(v)))
             .isPresent();
     if (!start) {
       problems.clear(key);
@@ -304,14 +302,13 @@ final class VmPlayer implements WorkQueue.Work {
   private CompletableFuture<Boolean> bind(Disk disk) {
     var done = new CompletableFuture<Boolean>();
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try {
-                done.complete(binder.bind(disk));
-              } catch (IOException | InterruptedException | RuntimeException e) {
-                done.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            done.complete(binder.bind(disk));
+          } catch (IOException | InterruptedException | RuntimeException e) {
+            done.completeExceptionally(e);
+          }
+        });
     return done;
   }
 

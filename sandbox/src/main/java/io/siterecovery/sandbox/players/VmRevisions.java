@@ -24,11 +24,10 @@ record VmRevisions(ClusterApi api) {
     for (String field : FIELDS) {
       if (vm.get("spec", field, "name") instanceof String name) {
         revision(vm, field, name)
-            .ifPresent(
-                revision ->
-                    status.put(
-                        field + "Ref",
-                        Map.of("name", name, "controllerRevisionRef", Map.of("name", revision))));
+            .ifPresent(revision ->
+                status.put(
+                    field + "Ref",
+                    Map.of("name", name, "controllerRevisionRef", Map.of("name", revision))));
       }
     }
     return status;

@@ -157,15 +157,13 @@ final class VmSnapshotPlayer implements AutoCloseable {
         .valueStream()
         .map(DefinitionCopy::claimOf)
         .filter(claim -> !claim.isEmpty())
-        .allMatch(
-            claim ->
-                view.claims
-                    .get(vm.at("/metadata/namespace").asText(), claim)
-                    .filter(pvc -> pvc.getMetadata().getDeletionTimestamp() == null)
-                    .filter(
-                        pvc ->
-                            pvc.getStatus() != null && "Bound".equals(pvc.getStatus().getPhase()))
-                    .isPresent());
+        .allMatch(claim ->
+            view.claims
+                .get(vm.at("/metadata/namespace").asText(), claim)
+                .filter(pvc -> pvc.getMetadata().getDeletionTimestamp() == null)
+                .filter(
+                    pvc -> pvc.getStatus() != null && "Bound".equals(pvc.getStatus().getPhase()))
+                .isPresent());
   }
 
   private static List<String> indications(GenericKubernetesResource vmi) {
@@ -289,14 +287,12 @@ final class VmSnapshotPlayer implements AutoCloseable {
       var _ =
           attempt
               .error()
-              .thenRun(
-                  () ->
-                      attempt.disks().stream()
-                          .map(Saved::resource)
-                          .filter(resource -> !linstor.hasSeveralVolumes(resource))
-                          .filter(resource -> !linstor.isInterrupted(resource, "snapshot-" + uid))
-                          .forEach(
-                              resource -> linstor.deleteSnapshot(resource, "snapshot-" + uid)));
+              .thenRun(() ->
+                  attempt.disks().stream()
+                      .map(Saved::resource)
+                      .filter(resource -> !linstor.hasSeveralVolumes(resource))
+                      .filter(resource -> !linstor.isInterrupted(resource, "snapshot-" + uid))
+                      .forEach(resource -> linstor.deleteSnapshot(resource, "snapshot-" + uid)));
     }
   }
 

@@ -68,18 +68,17 @@ final class VmStatusPlayer implements WorkQueue.Work {
                 "status", "False",
                 "reason", vmi.isPresent() ? "GuestNotRunning" : "VMINotExists"));
     vmi.flatMap(PodScheduler::unscheduled).ifPresent(conditions::add);
-    problem.ifPresent(
-        p ->
-            conditions.add(
-                Map.of(
-                    "type",
-                    "Failure",
-                    "status",
-                    "True",
-                    "reason",
-                    p.reason(),
-                    "message",
-                    p.message())));
+    problem.ifPresent(p ->
+        conditions.add(
+            Map.of(
+                "type",
+                "Failure",
+                "status",
+                "True",
+                "reason",
+                p.reason(),
+                "message",
+                p.message())));
     // Nothing has followed a new strategy before there is a VMI.
     String strategy = KubeVirt.strategy(vm);
     String before = Objects.requireNonNullElse(vm.get("status", "runStrategy"), "");

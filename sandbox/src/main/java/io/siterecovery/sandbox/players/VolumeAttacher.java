@@ -185,10 +185,9 @@ final class VolumeAttacher {
     return disks.stream()
         .flatMap(d -> attachment(d, node).stream())
         .filter(a -> a.getStatus() == null || !a.getStatus().getAttached().equals(true))
-        .map(
-            a ->
-                api.merge(path(a) + "/status", Map.of("status", Map.of("attached", true)))
-                    .thenApply(this::remembered))
+        .map(a ->
+            api.merge(path(a) + "/status", Map.of("status", Map.of("attached", true)))
+                .thenApply(this::remembered))
         .toList();
   }
 
@@ -243,10 +242,9 @@ final class VolumeAttacher {
     List<VolumeAttachment> left =
         attachments.stream()
             .filter(a -> !hosts.keep(a))
-            .filter(
-                a ->
-                    (drbd.hasController() && csi.hasController())
-                        || !Disk.LINSTOR.equals(a.getSpec().getAttacher()))
+            .filter(a ->
+                (drbd.hasController() && csi.hasController())
+                    || !Disk.LINSTOR.equals(a.getSpec().getAttacher()))
             .toList();
     var calls = new ArrayList<CompletableFuture<Boolean>>();
     for (VolumeAttachment attachment : left) {
@@ -273,12 +271,11 @@ final class VolumeAttacher {
     return disk.isSharedBlock()
         && Stream.of(Optional.of(vm), vmOf(attachment))
             .flatMap(Optional::stream)
-            .allMatch(
-                user ->
-                    view.vmis
-                        .get(user.namespace(), user.name())
-                        .filter(vmi -> KubeVirt.shares(vmi, claim))
-                        .isPresent());
+            .allMatch(user ->
+                view.vmis
+                    .get(user.namespace(), user.name())
+                    .filter(vmi -> KubeVirt.shares(vmi, claim))
+                    .isPresent());
   }
 
   /** Another VM that has the device open on the same node. */
@@ -341,11 +338,10 @@ final class VolumeAttacher {
     String node = attachment.getSpec().getNodeName();
     annotation(attachment, VOLUME_ANNOTATION)
         .map(DrbdVolume::parse)
-        .ifPresent(
-            volume -> {
-              close(new Opened(node, volume));
-              drbd.detach(node, volume.resource());
-            });
+        .ifPresent(volume -> {
+          close(new Opened(node, volume));
+          drbd.detach(node, volume.resource());
+        });
   }
 
   private void removeDisklessReplica(VolumeAttachment attachment) {

@@ -231,13 +231,12 @@ public final class WorkloadPlayers implements AutoCloseable {
     machines.forEach(nodes::add);
     var _ =
         view.start()
-            .thenRun(
-                () -> {
-                  List.of(vms, statuses, storage, nodes, jobs, endpoints, fills)
-                      .forEach(WorkQueue::open);
-                  cdi.ifPresent(CdiPlayer::start);
-                  log.atInfo().addKeyValue("site", site).log("simulators started");
-                });
+            .thenRun(() -> {
+              List.of(vms, statuses, storage, nodes, jobs, endpoints, fills)
+                  .forEach(WorkQueue::open);
+              cdi.ifPresent(CdiPlayer::start);
+              log.atInfo().addKeyValue("site", site).log("simulators started");
+            });
     every(1, consoles::tick);
     every(PROBE_SECONDS, this::probe);
     every(FULL_PASS_SECONDS, this::fullPass);
@@ -251,19 +250,18 @@ public final class WorkloadPlayers implements AutoCloseable {
   private void probe() {
     var _ =
         api.get("/readyz")
-            .handle(
-                (response, failure) -> {
-                  boolean now = failure == null && response.ok();
-                  if (now && !responded) {
-                    log.atInfo().addKeyValue("site", site).log("the API server is reachable again");
-                    view.restart();
-                    cdi.ifPresent(CdiPlayer::restart);
-                    snapshots.ifPresent(VmSnapshotPlayer::restart);
-                    groupSnapshots.ifPresent(GroupSnapshotPlayer::restart);
-                  }
-                  responded = now;
-                  return now;
-                });
+            .handle((response, failure) -> {
+              boolean now = failure == null && response.ok();
+              if (now && !responded) {
+                log.atInfo().addKeyValue("site", site).log("the API server is reachable again");
+                view.restart();
+                cdi.ifPresent(CdiPlayer::restart);
+                snapshots.ifPresent(VmSnapshotPlayer::restart);
+                groupSnapshots.ifPresent(GroupSnapshotPlayer::restart);
+              }
+              responded = now;
+              return now;
+            });
   }
 
   private void fullPass() {

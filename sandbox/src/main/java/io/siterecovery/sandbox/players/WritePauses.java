@@ -27,11 +27,10 @@ public final class WritePauses {
 
   synchronized void resumed(String resource) {
     long now = System.nanoTime();
-    all.replaceAll(
-        pause ->
-            pause.resource().equals(resource) && pause.until() == Long.MAX_VALUE
-                ? new Pause(resource, pause.since(), now)
-                : pause);
+    all.replaceAll(pause ->
+        pause.resource().equals(resource) && pause.until() == Long.MAX_VALUE
+            ? new Pause(resource, pause.since(), now)
+            : pause);
   }
 
   /** In the order of their beginnings. */

@@ -61,11 +61,9 @@ public final class BareWorld implements AutoCloseable {
     }
     List<SiteApi> sites =
         Stream.of(Role.PRIMARY, Role.DR)
-            .map(
-                role ->
-                    cleanup.hold(
-                        SiteApi.connect(
-                            vertx, role, files.write(role.word(), administrator(role)))))
+            .map(role ->
+                cleanup.hold(
+                    SiteApi.connect(vertx, role, files.write(role.word(), administrator(role)))))
             .toList();
     MachineSetup estate =
         new MachineSetup(sites.getFirst(), sites.getLast(), drbd, Replicas.DEFAULT);

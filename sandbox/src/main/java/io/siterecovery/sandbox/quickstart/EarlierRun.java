@@ -64,11 +64,10 @@ record EarlierRun(SiteApi api) {
     for (ResourceKind kind :
         List.of(ResourceKind.ADMISSION_POLICY_BINDING, ResourceKind.ADMISSION_POLICY)) {
       api.names(kind, Selector.METADATA).stream()
-          .filter(
-              found ->
-                  found.name().startsWith(ApiGroups.FENCE)
-                      || found.name().startsWith(StartGuardPolicy.name(""))
-                      || found.name().startsWith(OrdererPolicy.name("")))
+          .filter(found ->
+              found.name().startsWith(ApiGroups.FENCE)
+                  || found.name().startsWith(StartGuardPolicy.name(""))
+                  || found.name().startsWith(OrdererPolicy.name("")))
           .forEach(found -> api.delete(kind, found));
     }
     api.deleteAll(ResourceKind.CONFIG_MAP, Selector.named(ApiGroups.FENCE));

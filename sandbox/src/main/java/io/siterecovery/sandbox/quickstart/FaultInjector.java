@@ -320,15 +320,14 @@ final class FaultInjector {
     }
     return hardware
         .operator()
-        .map(
-            operator -> {
-              operator.silent(stop);
-              return Response.done(
-                  "the DRBD Operator %s",
-                  stop
-                      ? "is stopped. To start it again:" + " bin/sandbox operator start"
-                      : "is running");
-            })
+        .map(operator -> {
+          operator.silent(stop);
+          return Response.done(
+              "the DRBD Operator %s",
+              stop
+                  ? "is stopped. To start it again:" + " bin/sandbox operator start"
+                  : "is running");
+        })
         .orElseGet(FaultInjector::noOperator);
   }
 
@@ -341,16 +340,15 @@ final class FaultInjector {
     String cluster = site.get().cluster();
     return hardware
         .operator()
-        .map(
-            operator -> {
-              operator.noSpace(cluster, full);
-              return Response.done(
-                  full
-                      ? "the storage pool of %s is full, so new disks cannot be created."
-                          + " To free it: bin/sandbox operator free %1$s"
-                      : "the storage pool of %s has free space",
-                  cluster);
-            })
+        .map(operator -> {
+          operator.noSpace(cluster, full);
+          return Response.done(
+              full
+                  ? "the storage pool of %s is full, so new disks cannot be created."
+                      + " To free it: bin/sandbox operator free %1$s"
+                  : "the storage pool of %s has free space",
+              cluster);
+        })
         .orElseGet(FaultInjector::noOperator);
   }
 

@@ -84,24 +84,24 @@ record GivenClusters(Path folder, ProgressPrinter progress, boolean two) impleme
       return administrator(role);
     }
     return """
-        apiVersion: v1
-        kind: Config
-        current-context: site-recovery
-        clusters:
-        - name: cluster
-          cluster:
-            server: %s
-            certificate-authority-data: %s
-        users:
-        - name: user
-          user:
-            token: %s
-        contexts:
-        - name: site-recovery
-          context:
-            cluster: cluster
-            user: user
-        """
+    apiVersion: v1
+    kind: Config
+    current-context: site-recovery
+    clusters:
+    - name: cluster
+      cluster:
+        server: %s
+        certificate-authority-data: %s
+    users:
+    - name: user
+      user:
+        token: %s
+    contexts:
+    - name: site-recovery
+      context:
+        cluster: cluster
+        user: user
+    """
         .formatted(
             cluster(kubectl, "server"), cluster(kubectl, "certificate-authority-data"), token);
   }

@@ -67,14 +67,13 @@ public final class LabCommand {
 
   static CommandLine commandLine() {
     return new CommandLine(new LabCommand())
-        .setExecutionExceptionHandler(
-            (e, line, _) -> {
-              if (!(e instanceof LabFailure || e instanceof IllegalArgumentException)) {
-                throw e;
-              }
-              line.getErr().println("lab: " + e.getMessage());
-              return CommandLine.ExitCode.USAGE;
-            });
+        .setExecutionExceptionHandler((e, line, _) -> {
+          if (!(e instanceof LabFailure || e instanceof IllegalArgumentException)) {
+            throw e;
+          }
+          line.getErr().println("lab: " + e.getMessage());
+          return CommandLine.ExitCode.USAGE;
+        });
   }
 
   @Command(
@@ -102,13 +101,11 @@ public final class LabCommand {
       tenants = tenants.withLayout(layout);
     }
     return new Session("lab", options, tenants)
-        .run(
-            (world, state, cleanup, progress) -> {
-              WebPage page = world.startWebPage();
-              boolean moved =
-                  new Demonstration(world, page, options, state, cleanup, progress).run();
-              return verdict(world, progress) && moved;
-            });
+        .run((world, state, cleanup, progress) -> {
+          WebPage page = world.startWebPage();
+          boolean moved = new Demonstration(world, page, options, state, cleanup, progress).run();
+          return verdict(world, progress) && moved;
+        });
   }
 
   @Command(
@@ -120,11 +117,10 @@ public final class LabCommand {
       })
   int operator(@Mixin Common common) {
     return new Session("lab", common.options(true), OperatorDrill.TENANTS)
-        .run(
-            (world, state, cleanup, progress) -> {
-              new OperatorDrill(world, state, cleanup, progress).run();
-              return verdict(world, progress);
-            });
+        .run((world, state, cleanup, progress) -> {
+          new OperatorDrill(world, state, cleanup, progress).run();
+          return verdict(world, progress);
+        });
   }
 
   /** Prints what the writers found on their disks, and returns whether all is well. */

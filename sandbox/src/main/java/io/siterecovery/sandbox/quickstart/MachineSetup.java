@@ -48,16 +48,15 @@ record MachineSetup(SiteApi primary, SiteApi dr, DrbdHosts drbd, Replicas replic
         Machine machine = machines.get(i);
         int number = i;
         placed.add(
-            tasks.submit(
-                () -> {
-                  turns.acquire();
-                  try {
-                    place(machine, number);
-                    return null;
-                  } finally {
-                    turns.release();
-                  }
-                }));
+            tasks.submit(() -> {
+              turns.acquire();
+              try {
+                place(machine, number);
+                return null;
+              } finally {
+                turns.release();
+              }
+            }));
       }
       for (Future<?> one : placed) {
         one.get();

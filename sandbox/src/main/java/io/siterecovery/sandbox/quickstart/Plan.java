@@ -42,11 +42,11 @@ record Plan(List<Group> groups, Move move) {
     String manifest() {
       return header(kind, group.namespace(), name)
           + """
-              spec:
-                protectionGroup: %s
-                targetCluster: %s
-                failoverType: planned
-              """
+          spec:
+            protectionGroup: %s
+            targetCluster: %s
+            failoverType: planned
+          """
               .formatted(group.name(), target);
     }
   }
@@ -102,12 +102,12 @@ record Plan(List<Group> groups, Move move) {
 
   private static String header(ResourceKind kind, String namespace, String name) {
     return """
-        apiVersion: %s
-        kind: %s
-        metadata:
-          name: %s
-          namespace: %s
-        """
+    apiVersion: %s
+    kind: %s
+    metadata:
+      name: %s
+      namespace: %s
+    """
         .formatted(kind.group() + "/" + ApiGroups.VERSION, kind.kind(), name, namespace);
   }
 }

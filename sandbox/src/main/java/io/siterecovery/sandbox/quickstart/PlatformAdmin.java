@@ -116,13 +116,12 @@ record PlatformAdmin(
             .path("data");
     Map<String, String> values = new HashMap<>();
     data.properties()
-        .forEach(
-            entry ->
-                values.put(
-                    entry.getKey(),
-                    new String(
-                        Base64.getDecoder().decode(entry.getValue().asText()),
-                        StandardCharsets.UTF_8)));
+        .forEach(entry ->
+            values.put(
+                entry.getKey(),
+                new String(
+                    Base64.getDecoder().decode(entry.getValue().asText()),
+                    StandardCharsets.UTF_8)));
     return values;
   }
 

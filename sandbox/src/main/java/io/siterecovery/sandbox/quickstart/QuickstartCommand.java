@@ -126,15 +126,13 @@ public final class QuickstartCommand implements Callable<Integer> {
         DrbdBehavior.RECORDED.withPeerTimeout(
             seconds("--drbd-timeout-seconds", drbdTimeoutSeconds));
     return new Session("quickstart", options, tenants)
-        .run(
-            (world, state, cleanup, progress) -> {
-              world.drbd().behave(drbd);
-              WebPage page = world.startWebPage();
-              return storage.equals(OPERATOR)
-                  ? new ProtectionDemonstration(world, page, options, state, cleanup, progress)
-                      .run()
-                  : new Demonstration(world, page, options, state, cleanup, progress).run();
-            });
+        .run((world, state, cleanup, progress) -> {
+          world.drbd().behave(drbd);
+          WebPage page = world.startWebPage();
+          return storage.equals(OPERATOR)
+              ? new ProtectionDemonstration(world, page, options, state, cleanup, progress).run()
+              : new Demonstration(world, page, options, state, cleanup, progress).run();
+        });
   }
 
   private TenantLayout tenants(QuickstartOptions options) {

@@ -107,22 +107,22 @@ final class SiteRebuild implements AutoCloseable {
   private String instructions(Role site) {
     String commands =
         tenants.deployments().stream()
-            .map(
-                deployment ->
-                    "  pgctl deployment replace-site %s --site %s --kubeconfig %s --server %s --token-file %s"
-                        .formatted(
-                            deployment.name(),
-                            site.cluster(),
-                            state.shown(kubeconfig(site, deployment)),
-                            world.processes().onboardingApi(),
-                            state.shown("platform-admin.token")))
+            .map(deployment ->
+                "  pgctl deployment replace-site %s --site %s --kubeconfig %s --server %s --token-file %s"
+                    .formatted(
+                        deployment.name(),
+                        site.cluster(),
+                        state.shown(kubeconfig(site, deployment)),
+                        world.processes().onboardingApi(),
+                        state.shown("platform-admin.token")))
             .collect(Collectors.joining("\n"));
     return """
-        %s and all its disks were destroyed and replaced with an empty cluster: %s
-        After you have recovered its VMs, add the new cluster as shown below. Its node agents then start automatically.
-        %s
-        Then run pgctl deployment rebuild-replicas for each deployment. A new node joins LINSTOR once the old node of its name is removed. To run linstor commands yourself, first run:
-          export PATH=%s:$PATH"""
+    %s and all its disks were destroyed and replaced with an empty cluster: %s
+    After you have recovered its VMs, add the new cluster as shown below. Its node agents then start automatically.
+    %s
+    Then run pgctl deployment rebuild-replicas for each deployment. A new node joins LINSTOR once the old node of its name is removed. To run linstor commands yourself, first run:
+      export PATH=%s:$PATH\
+    """
         .formatted(
             site.cluster(),
             state.shown(site.cluster() + ".kubeconfig"),

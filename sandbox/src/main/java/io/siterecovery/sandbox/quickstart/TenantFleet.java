@@ -116,14 +116,13 @@ public final class TenantFleet implements AutoCloseable {
   public void losePrimarySites() {
     primariesLost = true;
     pairs.forEach(sites -> Objects.requireNonNull(sites.get(Role.PRIMARY)).stop());
-    atDrSite.forEach(
-        (copy, site) -> {
-          for (SiteRecord template : original.states(Role.DR)) {
-            SiteRecord word = copy.of(template);
-            String cut = word.value().replace("\"Connected\"", "\"Connecting\"");
-            emit(site, new SiteRecord(word.key(), cut, word.headers()));
-          }
-        });
+    atDrSite.forEach((copy, site) -> {
+      for (SiteRecord template : original.states(Role.DR)) {
+        SiteRecord word = copy.of(template);
+        String cut = word.value().replace("\"Connected\"", "\"Connecting\"");
+        emit(site, new SiteRecord(word.key(), cut, word.headers()));
+      }
+    });
   }
 
   /** Number of writes to all clusters until now. */
@@ -151,22 +150,18 @@ public final class TenantFleet implements AutoCloseable {
     Map<Role, String> kubeSystem = new EnumMap<>(Role.class);
     Map<Role, String> kubeconfigs = new EnumMap<>(Role.class);
     kubeSystem.put(Role.QUORUM, quorum.kubeSystemUid());
-    sites.forEach(
-        (role, site) -> {
-          kubeSystem.put(role, site.kubeSystemUid());
-          String kubeconfig =
-              site.kubeconfig("site-recovery:" + name, EmbeddedClusters.CONTROL_PLANE);
-          kubeconfigs.put(
-              role,
-              Base64.getEncoder().encodeToString(kubeconfig.getBytes(StandardCharsets.UTF_8)));
-        });
+    sites.forEach((role, site) -> {
+      kubeSystem.put(role, site.kubeSystemUid());
+      String kubeconfig = site.kubeconfig("site-recovery:" + name, EmbeddedClusters.CONTROL_PLANE);
+      kubeconfigs.put(
+          role, Base64.getEncoder().encodeToString(kubeconfig.getBytes(StandardCharsets.UTF_8)));
+    });
     Copy copy = new Copy(name, number, kubeSystem, kubeconfigs);
     atDrSite.put(copy, Objects.requireNonNull(sites.get(Role.DR)));
-    sites.forEach(
-        (role, site) -> {
-          original.own(role).forEach(object -> site.put(copy.of(object)));
-          original.states(role).forEach(word -> emit(site, copy.of(word)));
-        });
+    sites.forEach((role, site) -> {
+      original.own(role).forEach(object -> site.put(copy.of(object)));
+      original.states(role).forEach(word -> emit(site, copy.of(word)));
+    });
     // The label is set last, because it makes the namespace a deployment.
     original.own(Role.QUORUM).forEach(object -> quorum.put(copy.of(object)));
   }
@@ -179,12 +174,11 @@ public final class TenantFleet implements AutoCloseable {
   }
 
   private void sendHeartbeat(Map<Role, KubernetesApiServer> sites) {
-    sites.forEach(
-        (role, site) -> {
-          if (role == Role.DR || !primariesLost) {
-            original.heartbeats(role).forEach(heartbeat -> emit(site, now(heartbeat)));
-          }
-        });
+    sites.forEach((role, site) -> {
+      if (role == Role.DR || !primariesLost) {
+        original.heartbeats(role).forEach(heartbeat -> emit(site, now(heartbeat)));
+      }
+    });
   }
 
   private static SiteRecord now(SiteRecord heartbeat) {

@@ -38,15 +38,14 @@ record TenantLayout(
    */
   static TenantLayout onboarded(Map<String, DiskLayout> vms) {
     List<Machine> machines = new ArrayList<>();
-    vms.forEach(
-        (name, layout) ->
-            machines.add(
-                new Machine(
-                        name.startsWith("staging/") ? "staging" : "production",
-                        name.replace("staging/", ""),
-                        Machine.REPLICATED,
-                        true)
-                    .with(layout)));
+    vms.forEach((name, layout) ->
+        machines.add(
+            new Machine(
+                    name.startsWith("staging/") ? "staging" : "production",
+                    name.replace("staging/", ""),
+                    Machine.REPLICATED,
+                    true)
+                .with(layout)));
     boolean hasStaging = machines.stream().anyMatch(vm -> vm.namespace().equals("staging"));
     return new TenantLayout(
         hasStaging ? Deployment.ALL : List.of(Deployment.PROD), List.copyOf(machines), true);

@@ -149,10 +149,8 @@ class DrbdAgentIT {
     emit(DUMP.get(2), DUMP.get(3));
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                topic.all().stream().filter(observed -> observed.heartbeat().isPresent()).count()
-                    >= 3);
+        .until(() ->
+            topic.all().stream().filter(observed -> observed.heartbeat().isPresent()).count() >= 3);
     assertThat(topic.last("n1/r0")).isEmpty();
     assertThat(topic.last("n1").orElseThrow().heartbeat().orElseThrow().streamComplete()).isFalse();
 
@@ -283,16 +281,15 @@ class DrbdAgentIT {
     emit(link + "Off out-of-sync:56");
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                awaitState("r0")
-                    .peers()
-                    .getFirst()
-                    .volumes()
-                    .getFirst()
-                    .replication()
-                    .raw()
-                    .equals("Off"));
+        .until(() ->
+            awaitState("r0")
+                .peers()
+                .getFirst()
+                .volumes()
+                .getFirst()
+                .replication()
+                .raw()
+                .equals("Off"));
     emit(link + "Established out-of-sync:56");
     await().atMost(TIMEOUT).until(() -> needsVerify(awaitState("r0")));
     String before = awaitState("r0").incarnation();
@@ -351,12 +348,11 @@ class DrbdAgentIT {
 
     topic.all().stream()
         .filter(observed -> observed.heartbeat().isPresent())
-        .forEach(
-            observed ->
-                assertThat(
-                        Optional.ofNullable(observed.heartbeat().orElseThrow().acknowledgedOffset())
-                            .orElse(-1L))
-                    .isLessThan(observed.offset()));
+        .forEach(observed ->
+            assertThat(
+                    Optional.ofNullable(observed.heartbeat().orElseThrow().acknowledgedOffset())
+                        .orElse(-1L))
+                .isLessThan(observed.offset()));
   }
 
   @Test
@@ -485,11 +481,10 @@ class DrbdAgentIT {
             .map(SiteTopicReader.Seen::appendedAt)
             .toList();
     return IntStream.range(1, heartbeats.size())
-        .filter(
-            i ->
-                Duration.between(heartbeats.get(i - 1), heartbeats.get(i))
-                        .compareTo(HEARTBEAT_INTERVAL.dividedBy(2))
-                    < 0)
+        .filter(i ->
+            Duration.between(heartbeats.get(i - 1), heartbeats.get(i))
+                    .compareTo(HEARTBEAT_INTERVAL.dividedBy(2))
+                < 0)
         .count();
   }
 

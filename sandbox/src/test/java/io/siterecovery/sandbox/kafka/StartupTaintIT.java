@@ -177,17 +177,16 @@ class StartupTaintIT {
     admin
         .nodes()
         .withName(name)
-        .edit(
-            node ->
-                new NodeBuilder(node)
-                    .editMetadata()
-                    .addToAnnotations(PRIMARIES, "r0")
-                    .addToAnnotations("siterecovery.trilio.io/drbd-release", "r0")
-                    .endMetadata()
-                    .editSpec()
-                    .addNewTaint("NoSchedule", NOT_READY, null, null)
-                    .endSpec()
-                    .build());
+        .edit(node ->
+            new NodeBuilder(node)
+                .editMetadata()
+                .addToAnnotations(PRIMARIES, "r0")
+                .addToAnnotations("siterecovery.trilio.io/drbd-release", "r0")
+                .endMetadata()
+                .editSpec()
+                .addNewTaint("NoSchedule", NOT_READY, null, null)
+                .endSpec()
+                .build());
     dump("Secondary", CONNECTING);
     start(SHORT);
     for (int i = 0; i < 30; i++) {

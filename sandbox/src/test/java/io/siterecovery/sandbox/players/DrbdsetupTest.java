@@ -102,15 +102,14 @@ class DrbdsetupTest {
     var polled = new ArrayList<String>();
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () -> {
-              stream.poll();
-              String line = stream.nextWithin(200);
-              if (line != null) {
-                polled.add(line);
-              }
-              return line != null && line.matches(".*written:[1-9].*");
-            });
+        .until(() -> {
+          stream.poll();
+          String line = stream.nextWithin(200);
+          if (line != null) {
+            polled.add(line);
+          }
+          return line != null && line.matches(".*written:[1-9].*");
+        });
     assertThat(polled).allMatch(l -> l.startsWith("change "));
   }
 

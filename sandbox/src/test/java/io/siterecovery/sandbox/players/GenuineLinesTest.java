@@ -82,22 +82,20 @@ class GenuineLinesTest {
       var lines = new ArrayList<String>();
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
-          .until(
-              () -> {
-                String json = world.admin().document("alpha", DrbdJson::status).orElse("");
-                return json.contains("\"out-of-sync\": 64");
-              });
+          .until(() -> {
+            String json = world.admin().document("alpha", DrbdJson::status).orElse("");
+            return json.contains("\"out-of-sync\": 64");
+          });
       world.healLink("alpha", "bravo");
       world.admin().poll("bravo", stream, options);
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
-          .until(
-              () ->
-                  world
-                      .admin()
-                      .document("bravo", DrbdJson::status)
-                      .orElse("")
-                      .contains("\"disk-state\": \"UpToDate\""));
+          .until(() ->
+              world
+                  .admin()
+                  .document("bravo", DrbdJson::status)
+                  .orElse("")
+                  .contains("\"disk-state\": \"UpToDate\""));
       world.cutLinks(List.of("alpha"), List.of("bravo", "charlie"));
       world.healLinks(List.of("alpha"), List.of("bravo", "charlie"));
       world.close("alpha", "r0");
@@ -129,11 +127,10 @@ class GenuineLinesTest {
   /** {@code change device name volume minor …}: the line without its values. */
   private static Set<String> shapes(List<String> lines) {
     return lines.stream()
-        .map(
-            l ->
-                Arrays.stream(l.split(" ", -1))
-                    .map(w -> w.replaceFirst(":.*", ""))
-                    .collect(Collectors.joining(" ")))
+        .map(l ->
+            Arrays.stream(l.split(" ", -1))
+                .map(w -> w.replaceFirst(":.*", ""))
+                .collect(Collectors.joining(" ")))
         .collect(Collectors.toSet());
   }
 

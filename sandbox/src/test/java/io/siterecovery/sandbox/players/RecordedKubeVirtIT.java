@@ -178,10 +178,9 @@ class RecordedKubeVirtIT {
     return changes(
         writes(VMS, vm).stream()
             .map(HistoryEntry::object)
-            .map(
-                v ->
-                    v.at("/spec/runStrategy").asText()
-                        + v.at("/status/stateChangeRequests").findValuesAsText("action")));
+            .map(v ->
+                v.at("/spec/runStrategy").asText()
+                    + v.at("/status/stateChangeRequests").findValuesAsText("action")));
   }
 
   private static List<String> recordedStrategiesAndRequests(String vm) {
@@ -193,29 +192,25 @@ class RecordedKubeVirtIT {
   private static List<String> instanceStates(String vm) {
     return changes(
         writes(VMIS, vm).stream()
-            .map(
-                write -> {
-                  JsonNode vmi = write.object();
-                  return write.verb().equals("delete")
-                      ? "gone"
-                      : instanceState(
-                          vmi.at("/status/phase"),
-                          vmi.path("metadata").has("deletionTimestamp"),
-                          vmi.at("/metadata/finalizers"));
-                }));
+            .map(write -> {
+              JsonNode vmi = write.object();
+              return write.verb().equals("delete")
+                  ? "gone"
+                  : instanceState(
+                      vmi.at("/status/phase"),
+                      vmi.path("metadata").has("deletionTimestamp"),
+                      vmi.at("/metadata/finalizers"));
+            }));
   }
 
   private static List<String> recordedInstanceStates(String vm) {
     return changes(
         recorded("vmi", vm)
-            .map(
-                e ->
-                    e.path("type").asText().equals("DELETED")
-                        ? "gone"
-                        : instanceState(
-                            e.path("state"),
-                            e.path("deleting").asBoolean(),
-                            e.path("finalizers"))));
+            .map(e ->
+                e.path("type").asText().equals("DELETED")
+                    ? "gone"
+                    : instanceState(
+                        e.path("state"), e.path("deleting").asBoolean(), e.path("finalizers"))));
   }
 
   /** The sandbox has no phase Pending, so all phases before Running count as one. */
@@ -226,12 +221,11 @@ class RecordedKubeVirtIT {
 
   private static List<String> changes(Stream<String> states) {
     List<String> changes = new ArrayList<>();
-    states.forEachOrdered(
-        state -> {
-          if (changes.isEmpty() || !changes.getLast().equals(state)) {
-            changes.add(state);
-          }
-        });
+    states.forEachOrdered(state -> {
+      if (changes.isEmpty() || !changes.getLast().equals(state)) {
+        changes.add(state);
+      }
+    });
     return changes;
   }
 

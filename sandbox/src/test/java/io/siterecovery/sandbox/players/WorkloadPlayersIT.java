@@ -72,19 +72,17 @@ class WorkloadPlayersIT {
     assertThat(vmi.<List<Object>>get("status", "interfaces")).isNotEmpty();
     assertThat(one.launchers("vm-0"))
         .singleElement()
-        .satisfies(
-            p -> {
-              assertThat(p.getMetadata().getName()).startsWith("virt-launcher-vm-0-");
-              assertThat(p.getMetadata().getLabels()).containsEntry("kubevirt.io", "virt-launcher");
-              assertThat(p.getSpec().getNodeName()).isEqualTo("alpha");
-            });
+        .satisfies(p -> {
+          assertThat(p.getMetadata().getName()).startsWith("virt-launcher-vm-0-");
+          assertThat(p.getMetadata().getLabels()).containsEntry("kubevirt.io", "virt-launcher");
+          assertThat(p.getSpec().getNodeName()).isEqualTo("alpha");
+        });
     assertThat(one.human.storage().v1().volumeAttachments().list().getItems())
         .singleElement()
-        .satisfies(
-            a -> {
-              assertThat(a.getSpec().getAttacher()).isEqualTo("linstor.csi.linbit.com");
-              assertThat(a.getStatus().getAttached()).isTrue();
-            });
+        .satisfies(a -> {
+          assertThat(a.getSpec().getAttacher()).isEqualTo("linstor.csi.linbit.com");
+          assertThat(a.getStatus().getAttached()).isTrue();
+        });
     assertThat(one.phase("disk-0")).isEqualTo("Bound");
     assertThat(drbd.canWrite("alpha", "disk-0")).isTrue();
 
@@ -145,11 +143,10 @@ class WorkloadPlayersIT {
         .withName("vm-2")
         .delete();
     soon()
-        .until(
-            () -> {
-              GenericKubernetesResource now = one.instance("vm-2");
-              return now != null && !now.getMetadata().getUid().equals(before) && one.runs("vm-2");
-            });
+        .until(() -> {
+          GenericKubernetesResource now = one.instance("vm-2");
+          return now != null && !now.getMetadata().getUid().equals(before) && one.runs("vm-2");
+        });
     assertThat(drbd.canWrite("alpha", "disk-2")).isTrue();
     assertThat(one.launchers("vm-2")).hasSize(1);
   }
@@ -163,7 +160,8 @@ class WorkloadPlayersIT {
         "alpha",
         """
         {"metadata": {"labels": {"pool": "tainted"}},
-         "spec": {"taints": [{"key": "example.com/maintenance", "effect": "NoSchedule"}]}}""");
+         "spec": {"taints": [{"key": "example.com/maintenance", "effect": "NoSchedule"}]}}\
+        """);
     one.disk("disk-3");
     one.vm("vm-3", false, "disk-3");
     // The scheduler can see the VM before the taint, but never the label without the taint.
@@ -171,7 +169,8 @@ class WorkloadPlayersIT {
         "vm-3",
         """
         {"spec": {"running": true,
-         "template": {"spec": {"nodeSelector": {"pool": "tainted"}}}}}""");
+         "template": {"spec": {"nodeSelector": {"pool": "tainted"}}}}}\
+        """);
 
     soon().until(() -> one.shown("vm-3").equals("ErrorUnschedulable"));
     soon().until(() -> one.eventReasons("vm-3").contains("Unschedulable"));
@@ -288,11 +287,10 @@ class WorkloadPlayersIT {
     assertThat(drbd.canWrite("alpha", "disk-8")).isFalse();
     drbd.powerOn("alpha");
     soon()
-        .until(
-            () -> {
-              GenericKubernetesResource now = one.instance("vm-8");
-              return now != null && !now.getMetadata().getUid().equals(before) && one.runs("vm-8");
-            });
+        .until(() -> {
+          GenericKubernetesResource now = one.instance("vm-8");
+          return now != null && !now.getMetadata().getUid().equals(before) && one.runs("vm-8");
+        });
     assertThat(drbd.canWrite("alpha", "disk-8")).isTrue();
   }
 
@@ -348,12 +346,10 @@ class WorkloadPlayersIT {
     one.provisionedDisk("disk-p");
     var volume = one.human.persistentVolumes().withName("pv-disk-p");
     soon()
-        .untilAsserted(
-            () -> {
-              assertThat(volume.get().getFinalizers())
-                  .containsExactly("kubernetes.io/pv-protection");
-              assertThat(volume.get().getStatus().getPhase()).isEqualTo("Bound");
-            });
+        .untilAsserted(() -> {
+          assertThat(volume.get().getFinalizers()).containsExactly("kubernetes.io/pv-protection");
+          assertThat(volume.get().getStatus().getPhase()).isEqualTo("Bound");
+        });
 
     volume.delete();
     soon().during(Duration.ofSeconds(5)).until(() -> volume.get() != null);
@@ -372,7 +368,8 @@ class WorkloadPlayersIT {
         "vm-r",
         """
         {"spec": {"running": true, "template": {"spec":
-          {"nodeSelector": {"kubernetes.io/hostname": "alpha-2"}}}}}""");
+          {"nodeSelector": {"kubernetes.io/hostname": "alpha-2"}}}}}\
+        """);
 
     soon().until(() -> one.runs("vm-r"));
     assertThat(drbd.canWrite("alpha-2", "disk-r")).isTrue();
@@ -442,10 +439,9 @@ class WorkloadPlayersIT {
       drbd.powerOff("alpha");
       drbd.powerOn("alpha");
       soon()
-          .until(
-              () ->
-                  one.launchers("vm-n").stream()
-                      .noneMatch(pod -> pod.getMetadata().getUid().equals(first)));
+          .until(() ->
+              one.launchers("vm-n").stream()
+                  .noneMatch(pod -> pod.getMetadata().getUid().equals(first)));
     }
     soon().until(() -> one.runs("vm-n"));
   }

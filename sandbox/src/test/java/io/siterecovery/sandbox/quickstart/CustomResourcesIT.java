@@ -199,21 +199,21 @@ class CustomResourcesIT {
 
   private static String failover(String name, String type, String force) {
     return """
-        apiVersion: siterecovery.trilio.io/v1alpha1
-        kind: Failover
-        metadata: {name: %s, namespace: production}
-        spec: {protectionGroup: a, targetCluster: dr, failoverType: %s, force: %s}
-        """
+    apiVersion: siterecovery.trilio.io/v1alpha1
+    kind: Failover
+    metadata: {name: %s, namespace: production}
+    spec: {protectionGroup: a, targetCluster: dr, failoverType: %s, force: %s}
+    """
         .formatted(name, type, force);
   }
 
   private static String ownership(String holder, int epoch) {
     return """
-        apiVersion: siterecovery.trilio.io/v1alpha1
-        kind: GroupOwnership
-        metadata: {name: production.a, namespace: dr-prod}
-        spec: {namespace: production, group: a, epoch: %d, holder: %s}
-        """
+    apiVersion: siterecovery.trilio.io/v1alpha1
+    kind: GroupOwnership
+    metadata: {name: production.a, namespace: dr-prod}
+    spec: {namespace: production, group: a, epoch: %d, holder: %s}
+    """
         .formatted(epoch, holder);
   }
 

@@ -62,11 +62,10 @@ class ServiceProcessTest {
     try (ServiceProcess process = start()) {
       await()
           .atMost(SOON)
-          .until(
-              () ->
-                  printed
-                      .toString(StandardCharsets.UTF_8)
-                      .contains("3 times in a row: see " + process.log()));
+          .until(() ->
+              printed
+                  .toString(StandardCharsets.UTF_8)
+                  .contains("3 times in a row: see " + process.log()));
       assertThatThrownBy(new ProgressDeadline(SOON, List.of(process))::hasPassed)
           .hasMessage("control-plane cannot start: see " + process.log());
     }

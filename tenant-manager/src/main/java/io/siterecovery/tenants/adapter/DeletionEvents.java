@@ -62,11 +62,10 @@ public record DeletionEvents(KubernetesApi quorum, String namespace, Clock clock
     String message = "Deleted " + what + ": " + cause.explanation;
     new KubernetesEvent(kind, namespace, name, "", KubernetesEvent.DELETED, message, false)
         .write(quorum, clock.instant(), "tenant-manager", WRITTEN.getAndIncrement())
-        .onFailure(
-            e ->
-                LOG.atWarn()
-                    .addKeyValue("event", message)
-                    .addKeyValue("reason", String.valueOf(e.getMessage()))
-                    .log("failed to write Event"));
+        .onFailure(e ->
+            LOG.atWarn()
+                .addKeyValue("event", message)
+                .addKeyValue("reason", String.valueOf(e.getMessage()))
+                .log("failed to write Event"));
   }
 }

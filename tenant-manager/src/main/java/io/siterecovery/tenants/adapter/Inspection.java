@@ -109,10 +109,8 @@ public record Inspection(
       await(cluster.identify());
       String account = cluster.user().orElse("");
       return await(cluster.list(ResourceKind.ADMISSION_POLICY, null, Selector.ALL)).stream()
-          .filter(
-              policy ->
-                  FencePolicy.shutsOut(
-                      KubernetesJson.tree(policy), deployment, namespaces, account))
+          .filter(policy ->
+              FencePolicy.shutsOut(KubernetesJson.tree(policy), deployment, namespaces, account))
           .map(policy -> policy.getMetadata().getName())
           .toList();
     } catch (Kubeconfig.Refused | AddressRules.Forbidden | KubernetesFailure e) {
@@ -156,10 +154,9 @@ public record Inspection(
   private static String uid(KubernetesCluster cluster) {
     return await(cluster.get(ResourceKind.NAMESPACE, "", "kube-system"))
         .map(namespace -> namespace.getMetadata().getUid())
-        .orElseThrow(
-            () ->
-                new KubernetesFailure(
-                    KubernetesFailure.Reason.OTHER, 0, "namespace kube-system not found"));
+        .orElseThrow(() ->
+            new KubernetesFailure(
+                KubernetesFailure.Reason.OTHER, 0, "namespace kube-system not found"));
   }
 
   private InspectionResult inspect(KubernetesCluster cluster) {
@@ -173,12 +170,11 @@ public record Inspection(
             .otherwise(Set.of());
     List<Future<Set<String>>> others =
         Stream.of(ADMISSION + "/v1", ADMISSION + "/v1beta1", ResourceKind.DRBD_VOLUME.apiVersion())
-            .map(
-                served ->
-                    cluster
-                        .read("/apis/" + served)
-                        .map(response -> resources(response, served.split("/", 2)[0]))
-                        .otherwise(Set.of()))
+            .map(served ->
+                cluster
+                    .read("/apis/" + served)
+                    .map(response -> resources(response, served.split("/", 2)[0]))
+                    .otherwise(Set.of()))
             .toList();
     Future<List<JsonNode>> classes =
         LinstorInspection.list(cluster, ResourceKind.STORAGE_CLASS, Selector.ALL)

@@ -78,13 +78,12 @@ record KafkaQuotas(Admin admin, KafkaAdminCalls answers) {
                         List.of(ClientQuotaFilterComponent.ofEntityType(ClientQuotaEntity.USER))))
                 .entities())
         .keySet()
-        .forEach(
-            entity -> {
-              String name = entity.entries().get(ClientQuotaEntity.USER);
-              if (name != null && name.startsWith(prefix)) {
-                found.add(name);
-              }
-            });
+        .forEach(entity -> {
+          String name = entity.entries().get(ClientQuotaEntity.USER);
+          if (name != null && name.startsWith(prefix)) {
+            found.add(name);
+          }
+        });
     return found;
   }
 
@@ -93,14 +92,13 @@ record KafkaQuotas(Admin admin, KafkaAdminCalls answers) {
     Set<String> users = users(prefix);
     List<ClientQuotaAlteration> removals =
         users.stream()
-            .map(
-                user ->
-                    new ClientQuotaAlteration(
-                        user(user),
-                        List.of(
-                            new ClientQuotaAlteration.Op(PRODUCED, null),
-                            new ClientQuotaAlteration.Op(CONSUMED, null),
-                            new ClientQuotaAlteration.Op(REQUESTS, null))))
+            .map(user ->
+                new ClientQuotaAlteration(
+                    user(user),
+                    List.of(
+                        new ClientQuotaAlteration.Op(PRODUCED, null),
+                        new ClientQuotaAlteration.Op(CONSUMED, null),
+                        new ClientQuotaAlteration.Op(REQUESTS, null))))
             .toList();
     if (!removals.isEmpty()) {
       answers.of(admin.alterClientQuotas(removals).all());

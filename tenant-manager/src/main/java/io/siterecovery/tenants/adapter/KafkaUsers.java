@@ -115,14 +115,13 @@ public final class KafkaUsers {
     Map<String, List<ScramMechanism>> enabled = new HashMap<>();
     calls
         .of(admin.describeUserScramCredentials().all())
-        .forEach(
-            (user, found) ->
-                enabled.put(
-                    user,
-                    found.credentialInfos().stream()
-                        .filter(info -> info.iterations() != DISABLED_ITERATIONS)
-                        .map(ScramCredentialInfo::mechanism)
-                        .toList()));
+        .forEach((user, found) ->
+            enabled.put(
+                user,
+                found.credentialInfos().stream()
+                    .filter(info -> info.iterations() != DISABLED_ITERATIONS)
+                    .map(ScramCredentialInfo::mechanism)
+                    .toList()));
     enabled.values().removeIf(List::isEmpty);
     return enabled;
   }
@@ -228,13 +227,12 @@ public final class KafkaUsers {
         Feature.USERS,
         () ->
             enabled()
-                .forEach(
-                    (user, mechanisms) -> {
-                      if (selected.test(user)) {
-                        mechanisms.forEach(
-                            one -> store(user, one, DISABLED_ITERATIONS, Passwords.next()));
-                        deletions.deletedInKafka("password of", List.of(user), cause);
-                      }
-                    }));
+                .forEach((user, mechanisms) -> {
+                  if (selected.test(user)) {
+                    mechanisms.forEach(
+                        one -> store(user, one, DISABLED_ITERATIONS, Passwords.next()));
+                    deletions.deletedInKafka("password of", List.of(user), cause);
+                  }
+                }));
   }
 }

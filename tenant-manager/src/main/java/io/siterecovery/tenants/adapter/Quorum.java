@@ -104,16 +104,15 @@ public record Quorum(KubernetesCluster cluster, DeletionEvents deletions) {
     secret
         .path("data")
         .properties()
-        .forEach(
-            entry -> {
-              try {
-                values.put(
-                    entry.getKey(),
-                    SecretText.of(Base64.getDecoder().decode(entry.getValue().asText())));
-              } catch (IllegalArgumentException e) {
-                values.put(entry.getKey(), SecretText.of(""));
-              }
-            });
+        .forEach(entry -> {
+          try {
+            values.put(
+                entry.getKey(),
+                SecretText.of(Base64.getDecoder().decode(entry.getValue().asText())));
+          } catch (IllegalArgumentException e) {
+            values.put(entry.getKey(), SecretText.of(""));
+          }
+        });
     return values;
   }
 }

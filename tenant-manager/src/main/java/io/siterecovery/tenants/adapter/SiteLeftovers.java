@@ -40,11 +40,10 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
       String name = policy.object().at("/metadata/name").asText();
       for (String version : List.of("v1", "v1beta1")) {
         ResourceKind kind = policy.kind().at(version);
-        unlessGone(
-            () -> {
-              await(site.delete(kind, "", name, null));
-              deletions.deleted(site, kind, "", name, Cause.DEPLOYMENT_REMOVED);
-            });
+        unlessGone(() -> {
+          await(site.delete(kind, "", name, null));
+          deletions.deleted(site, kind, "", name, Cause.DEPLOYMENT_REMOVED);
+        });
       }
     }
     removeStartGuards();
@@ -141,10 +140,9 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
     List<JsonNode> found = new ArrayList<>();
     List<String> scopes = namespaces.isEmpty() ? List.of("") : namespaces;
     for (String namespace : scopes) {
-      unlessGone(
-          () ->
-              await(site.list(kind, namespace.isEmpty() ? null : namespace, selector))
-                  .forEach(object -> found.add(KubernetesJson.tree(object))));
+      unlessGone(() ->
+          await(site.list(kind, namespace.isEmpty() ? null : namespace, selector))
+              .forEach(object -> found.add(KubernetesJson.tree(object))));
     }
     return found;
   }

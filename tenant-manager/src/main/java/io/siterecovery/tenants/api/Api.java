@@ -121,19 +121,18 @@ public final class Api {
     BodyHandler bodies = BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES);
     router
         .routeWithRegex(operation.method(), operation.pathPattern())
-        .handler(
-            context -> {
-              Request request = Request.of(caller(context), operation, context);
-              endpoint.authorize().accept(request);
-              context.put(REQUEST, request);
-              if (operation.body().isPresent()) {
-                requireJson(context);
-                bodies.handle(context);
-              } else {
-                discardBody(context);
-                context.next();
-              }
-            })
+        .handler(context -> {
+          Request request = Request.of(caller(context), operation, context);
+          endpoint.authorize().accept(request);
+          context.put(REQUEST, request);
+          if (operation.body().isPresent()) {
+            requireJson(context);
+            bodies.handle(context);
+          } else {
+            discardBody(context);
+            context.next();
+          }
+        })
         .handler(context -> endpoint.run().accept(context, withBody(context, operation)));
   }
 

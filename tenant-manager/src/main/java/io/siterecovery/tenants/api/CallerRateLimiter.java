@@ -68,11 +68,10 @@ final class CallerRateLimiter {
         _ ->
             Bucket.builder()
                 .withCustomTimePrecision(clock)
-                .addLimit(
-                    limit ->
-                        limit
-                            .capacity(perSecond * WINDOW.toSeconds())
-                            .refillGreedy(perSecond, Duration.ofSeconds(1)))
+                .addLimit(limit ->
+                    limit
+                        .capacity(perSecond * WINDOW.toSeconds())
+                        .refillGreedy(perSecond, Duration.ofSeconds(1)))
                 .build());
   }
 }

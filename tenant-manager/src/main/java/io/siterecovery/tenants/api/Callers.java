@@ -85,11 +85,10 @@ final class Callers {
             digest(token),
             () -> review(token, network(address)),
             found -> found.isPresent() ? ALLOWED_TTL : DENIED_TTL)
-        .orElseThrow(
-            () ->
-                new Problem(
-                    Problem.Kind.UNAUTHENTICATED,
-                    "the quorum cluster rejected this token; request a new one"));
+        .orElseThrow(() ->
+            new Problem(
+                Problem.Kind.UNAUTHENTICATED,
+                "the quorum cluster rejected this token; request a new one"));
   }
 
   boolean isAllowed(Caller caller, Access access, Optional<String> deployment) {

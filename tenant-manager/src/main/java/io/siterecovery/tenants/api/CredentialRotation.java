@@ -95,11 +95,10 @@ final class CredentialRotation {
     }
     String site =
         Deployments.siteOf(zone, role)
-            .orElseThrow(
-                () ->
-                    new Problem(
-                        Kind.TOO_SOON,
-                        "the cluster has not been identified yet; wait until the deployment is Active"));
+            .orElseThrow(() ->
+                new Problem(
+                    Kind.TOO_SOON,
+                    "the cluster has not been identified yet; wait until the deployment is Active"));
     refuseTooSoon(reconciler.rotateAgents(name, site));
   }
 

@@ -115,10 +115,9 @@ final class DeploymentCreation {
       RequestBody.checkKubeconfig(kubeconfig, pointer + "/kubeconfig");
       checks
           .refusal(kubeconfig, TenantPolicy.of(request))
-          .ifPresent(
-              why -> {
-                throw new Problem(Kind.REFUSED, why, pointer + "/kubeconfig", List.of());
-              });
+          .ifPresent(why -> {
+            throw new Problem(Kind.REFUSED, why, pointer + "/kubeconfig", List.of());
+          });
     }
   }
 

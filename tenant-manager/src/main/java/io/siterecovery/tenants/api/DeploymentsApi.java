@@ -219,20 +219,15 @@ final class DeploymentsApi {
         "passed",
         invalid.isEmpty() && findings.values().stream().allMatch(OnboardingPreflight::passed));
     var clusters = response.putArray("clusters");
-    findings.forEach(
-        (role, found) -> {
-          ObjectNode cluster = clusters.addObject();
-          cluster.put("name", zone.path("spec").path(role.value()).path("name").asText());
-          cluster.put("role", role.value());
-          var list = cluster.putArray("findings");
-          invalid.ifPresent(
-              why ->
-                  list.addObject()
-                      .put("check", "settings")
-                      .put("outcome", "failed")
-                      .put("message", why));
-          found.forEach(finding -> list.add(json(finding)));
-        });
+    findings.forEach((role, found) -> {
+      ObjectNode cluster = clusters.addObject();
+      cluster.put("name", zone.path("spec").path(role.value()).path("name").asText());
+      cluster.put("role", role.value());
+      var list = cluster.putArray("findings");
+      invalid.ifPresent(why ->
+          list.addObject().put("check", "settings").put("outcome", "failed").put("message", why));
+      found.forEach(finding -> list.add(json(finding)));
+    });
     return response;
   }
 
@@ -279,10 +274,9 @@ final class DeploymentsApi {
     known
         .all()
         .refusal(next)
-        .ifPresent(
-            why -> {
-              throw new Problem(Kind.REFUSED, why, "/namespaces", List.of());
-            });
+        .ifPresent(why -> {
+          throw new Problem(Kind.REFUSED, why, "/namespaces", List.of());
+        });
   }
 
   private TenantPolicy changed(TenantPolicy before, JsonNode change) {

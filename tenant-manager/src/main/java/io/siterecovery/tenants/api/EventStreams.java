@@ -191,11 +191,10 @@ final class EventStreams {
     TopicPartition topic = new TopicPartition(source.topic(), 0);
     try (KafkaConsumer<String, byte[]> consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new ByteArrayDeserializer())) {
-      context.runOnContext(
-          now -> {
-            response.closeHandler(gone -> consumer.wakeup());
-            response.exceptionHandler(gone -> consumer.wakeup());
-          });
+      context.runOnContext(now -> {
+        response.closeHandler(gone -> consumer.wakeup());
+        response.exceptionHandler(gone -> consumer.wakeup());
+      });
       consumer.assign(List.of(topic));
       if (source.after().isPresent()) {
         consumer.seek(topic, source.after().getAsLong() + 1);
@@ -237,15 +236,14 @@ final class EventStreams {
 
   private static void checkOn(Context context, Runnable checkAccess) {
     var result = new CompletableFuture<Void>();
-    context.runOnContext(
-        now -> {
-          try {
-            checkAccess.run();
-            result.complete(null);
-          } catch (RuntimeException e) {
-            result.completeExceptionally(e);
-          }
-        });
+    context.runOnContext(now -> {
+      try {
+        checkAccess.run();
+        result.complete(null);
+      } catch (RuntimeException e) {
+        result.completeExceptionally(e);
+      }
+    });
     try {
       result.join();
     } catch (CompletionException e) {
@@ -258,18 +256,16 @@ final class EventStreams {
    */
   private static void send(HttpServerResponse response, Context context, String text) {
     var written = new CompletableFuture<Void>();
-    context.runOnContext(
-        now ->
-            response
-                .write(text)
-                .onComplete(
-                    done -> {
-                      if (done.succeeded()) {
-                        written.complete(null);
-                      } else {
-                        written.completeExceptionally(done.cause());
-                      }
-                    }));
+    context.runOnContext(now ->
+        response
+            .write(text)
+            .onComplete(done -> {
+              if (done.succeeded()) {
+                written.complete(null);
+              } else {
+                written.completeExceptionally(done.cause());
+              }
+            }));
     try {
       written.join();
     } catch (CompletionException gone) {

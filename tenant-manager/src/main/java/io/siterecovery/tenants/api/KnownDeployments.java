@@ -44,12 +44,11 @@ final class KnownDeployments {
   JsonNode zone(String name) {
     return all()
         .zone(name)
-        .orElseThrow(
-            () ->
-                new Problem(
-                    Kind.CHANGED_MEANWHILE,
-                    "the deployment is still being created; try again when its"
-                        + " phase is Observing or Active"));
+        .orElseThrow(() ->
+            new Problem(
+                Kind.CHANGED_MEANWHILE,
+                "the deployment is still being created; try again when its"
+                    + " phase is Observing or Active"));
   }
 
   TenantPolicy policy(String name) {
@@ -71,12 +70,9 @@ final class KnownDeployments {
     Optional<JsonNode> zone =
         all()
             .zone(name)
-            .flatMap(
-                known ->
-                    quorum.get(
-                        ResourceKind.PROTECTION_ZONE,
-                        namespace,
-                        known.at("/metadata/name").asText()));
+            .flatMap(known ->
+                quorum.get(
+                    ResourceKind.PROTECTION_ZONE, namespace, known.at("/metadata/name").asText()));
     TenantPolicy terms =
         quorum
             .get(ResourceKind.NAMESPACE, "", namespace)

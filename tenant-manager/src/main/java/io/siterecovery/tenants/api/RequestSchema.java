@@ -118,12 +118,11 @@ final class RequestSchema {
 
   /** Like {@link #validateBody}, for an object that may lack fields and have others. */
   void validateKnownFields(JsonNode object) {
-    properties.forEach(
-        (key, property) -> {
-          if (object.has(key)) {
-            property.validate(object.get(key), Field.BODY.child(key));
-          }
-        });
+    properties.forEach((key, property) -> {
+      if (object.has(key)) {
+        property.validate(object.get(key), Field.BODY.child(key));
+      }
+    });
   }
 
   /**

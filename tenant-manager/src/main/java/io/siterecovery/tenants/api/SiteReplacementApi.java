@@ -62,10 +62,9 @@ final class SiteReplacementApi {
     RequestBody.checkKubeconfig(sent, "/kubeconfig");
     checks
         .refusal(sent, known.policy(name))
-        .ifPresent(
-            why -> {
-              throw new Problem(Kind.REFUSED, why, "/kubeconfig", List.of());
-            });
+        .ifPresent(why -> {
+          throw new Problem(Kind.REFUSED, why, "/kubeconfig", List.of());
+        });
     return RequestBody.reduced(sent);
   }
 
@@ -73,14 +72,13 @@ final class SiteReplacementApi {
     return Stream.of(SiteRole.values())
         .filter(role -> name(zone, role).equals(site))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new Problem(
-                    Kind.INVALID,
-                    "the deployment has no site %s; its sites are %s and %s"
-                        .formatted(site, name(zone, SiteRole.PRIMARY), name(zone, SiteRole.DR)),
-                    "/site",
-                    List.of()));
+        .orElseThrow(() ->
+            new Problem(
+                Kind.INVALID,
+                "the deployment has no site %s; its sites are %s and %s"
+                    .formatted(site, name(zone, SiteRole.PRIMARY), name(zone, SiteRole.DR)),
+                "/site",
+                List.of()));
   }
 
   private static String name(JsonNode zone, SiteRole role) {

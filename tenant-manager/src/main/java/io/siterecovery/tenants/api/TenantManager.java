@@ -245,31 +245,28 @@ public final class TenantManager extends VerticleBase {
   private void endpoints(Router router, DeploymentReconciler reconciler) {
     router
         .get("/healthz")
-        .handler(
-            context ->
-                context
-                    .response()
-                    .putHeader("Content-Type", "application/json")
-                    .end("{\"alive\":true}\n"));
+        .handler(context ->
+            context
+                .response()
+                .putHeader("Content-Type", "application/json")
+                .end("{\"alive\":true}\n"));
     router
         .get("/readyz")
-        .handler(
-            context -> {
-              boolean ready = reconciler.deployments().complete();
-              context
-                  .response()
-                  .setStatusCode(ready ? 200 : 503)
-                  .putHeader("Content-Type", "application/json")
-                  .end(new JsonObject().put("ready", ready).encode() + "\n");
-            });
+        .handler(context -> {
+          boolean ready = reconciler.deployments().complete();
+          context
+              .response()
+              .setStatusCode(ready ? 200 : 503)
+              .putHeader("Content-Type", "application/json")
+              .end(new JsonObject().put("ready", ready).encode() + "\n");
+        });
     router
         .get("/metrics")
-        .handler(
-            context ->
-                context
-                    .response()
-                    .putHeader("Content-Type", "text/plain; version=0.0.4")
-                    .end(metrics.scrape()));
+        .handler(context ->
+            context
+                .response()
+                .putHeader("Content-Type", "text/plain; version=0.0.4")
+                .end(metrics.scrape()));
   }
 
   /** The permissions that preflight checks, read from the manifest that administrators apply. */

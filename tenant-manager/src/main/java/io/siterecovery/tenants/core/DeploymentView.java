@@ -37,11 +37,10 @@ public final class DeploymentView {
     }
     view.set("limits", ResourceJson.write(terms.limits()));
     ObjectNode use = view.putObject("use");
-    zone.ifPresent(
-        found ->
-            found
-                .at("/status/limits")
-                .forEach(limit -> use.set(limit.path("name").asText(), limit.path("used"))));
+    zone.ifPresent(found ->
+        found
+            .at("/status/limits")
+            .forEach(limit -> use.set(limit.path("name").asText(), limit.path("used"))));
     return view;
   }
 

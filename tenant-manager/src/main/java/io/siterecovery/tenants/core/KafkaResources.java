@@ -220,11 +220,10 @@ public record KafkaResources(List<Topic> topics, List<Acl> acls, List<Quota> quo
             .flatMap(slot -> Stream.concat(controller(name, slot, sites), reader(name, slot)));
     List<Quota> quotas =
         Stream.of(Slot.values())
-            .flatMap(
-                slot ->
-                    Stream.of(
-                        unlimited(ClientRole.CONTROLLER.user(name, slot)),
-                        new Quota(ClientRole.READER.user(name, slot), 1, bytes, 50)))
+            .flatMap(slot ->
+                Stream.of(
+                    unlimited(ClientRole.CONTROLLER.user(name, slot)),
+                    new Quota(ClientRole.READER.user(name, slot), 1, bytes, 50)))
             .toList();
     return new KafkaResources(topics, rights.toList(), quotas);
   }

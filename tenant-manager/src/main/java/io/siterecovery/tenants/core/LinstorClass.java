@@ -72,10 +72,9 @@ public record LinstorClass(
             localOnly,
             !"off".equals(parameters.get("drbdoptions/resource/quorum")),
             WAN_OPTIONS.stream()
-                .filter(
-                    option ->
-                        layers.contains("drbd")
-                            && !parameters.containsKey(option.toLowerCase(Locale.ROOT)))
+                .filter(option ->
+                    layers.contains("drbd")
+                        && !parameters.containsKey(option.toLowerCase(Locale.ROOT)))
                 .toList(),
             layers.contains("drbd")
                 ? LinstorProperties.advice(storageClass.at("/metadata/name").asText(), written)

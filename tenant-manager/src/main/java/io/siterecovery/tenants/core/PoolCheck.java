@@ -46,10 +46,9 @@ final class PoolCheck {
         .flatMap(satellite -> satellite.pools().stream())
         .filter(pool -> lacks(node, pool))
         .findFirst()
-        .map(
-            pool ->
-                "LINSTOR has no storage pool %s on %s, although Piraeus is to create it: check the log of the Piraeus operator"
-                    .formatted(pool, node.name()));
+        .map(pool ->
+            "LINSTOR has no storage pool %s on %s, although Piraeus is to create it: check the log of the Piraeus operator"
+                .formatted(pool, node.name()));
   }
 
   /** As with the placement, a class that is wrong need not be one that protected VMs use. */
@@ -60,11 +59,10 @@ final class PoolCheck {
         replicated.stream()
             .filter(one -> !one.pools().isEmpty() && !site.nodes().isEmpty())
             .filter(one -> one.pools().stream().allMatch(pool -> lacks(site, pool)))
-            .map(
-                one ->
-                    failed(
-                        "storage class %s needs the storage pool %s, which no node of this site has: create the pool, or recreate the class with another storagePool"
-                            .formatted(one.name(), String.join(" or ", one.pools()))))
+            .map(one ->
+                failed(
+                    "storage class %s needs the storage pool %s, which no node of this site has: create the pool, or recreate the class with another storagePool"
+                        .formatted(one.name(), String.join(" or ", one.pools()))))
             .toList();
     return unusable.size() == replicated.size()
         ? unusable

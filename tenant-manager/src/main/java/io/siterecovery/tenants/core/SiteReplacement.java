@@ -94,21 +94,18 @@ public record SiteReplacement(
     }
     return unsuitable()
         .<Decision>map(Decision.Unsuitable::new)
-        .or(
-            () ->
-                signOfLife()
-                    .or(this::unobserved)
-                    .or(this::operations)
-                    .or(this::unrecovered)
-                    .map(Decision.InUse::new))
-        .orElseGet(
-            () ->
-                new Decision.Replace(
-                    replaced.with(
-                        new ReplacedSites.Retired(
-                            role.value(), isPredecessorKnown() ? present() : ""),
-                        candidate,
-                        survivor())));
+        .or(() ->
+            signOfLife()
+                .or(this::unobserved)
+                .or(this::operations)
+                .or(this::unrecovered)
+                .map(Decision.InUse::new))
+        .orElseGet(() ->
+            new Decision.Replace(
+                replaced.with(
+                    new ReplacedSites.Retired(role.value(), isPredecessorKnown() ? present() : ""),
+                    candidate,
+                    survivor())));
   }
 
   private Optional<String> unsuitable() {
@@ -144,11 +141,10 @@ public record SiteReplacement(
 
   private Optional<String> signOfLife() {
     return evidenceOfLife()
-        .map(
-            evidence ->
-                ("%s is still reachable: %s. Only a permanently lost site can be replaced."
-                        + " Fail its groups over to %s, shut it down, and try again")
-                    .formatted(name(role), evidence, name(other())));
+        .map(evidence ->
+            ("%s is still reachable: %s. Only a permanently lost site can be replaced."
+                    + " Fail its groups over to %s, shut it down, and try again")
+                .formatted(name(role), evidence, name(other())));
   }
 
   private Optional<String> evidenceOfLife() {
@@ -199,10 +195,9 @@ public record SiteReplacement(
             .toList();
     return Optional.of(busy)
         .filter(groups -> !groups.isEmpty())
-        .map(
-            groups ->
-                "a failover is in progress for %s. Wait for it to finish, or cancel it. To find it, run: pgctl list failovers -A"
-                    .formatted(some(groups)));
+        .map(groups ->
+            "a failover is in progress for %s. Wait for it to finish, or cancel it. To find it, run: pgctl list failovers -A"
+                .formatted(some(groups)));
   }
 
   private Optional<String> unrecovered() {

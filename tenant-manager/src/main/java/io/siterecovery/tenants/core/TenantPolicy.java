@@ -93,12 +93,11 @@ public record TenantPolicy(
       labels().forEach(patch.withObject("/metadata/labels")::put);
     }
     Map<String, String> stored = annotations();
-    ANNOTATIONS.forEach(
-        (field, annotation) -> {
-          if (fields.contains(field)) {
-            patch.withObject("/metadata/annotations").put(annotation, stored.get(annotation));
-          }
-        });
+    ANNOTATIONS.forEach((field, annotation) -> {
+      if (fields.contains(field)) {
+        patch.withObject("/metadata/annotations").put(annotation, stored.get(annotation));
+      }
+    });
     return patch;
   }
 

@@ -170,12 +170,11 @@ public record ClusterChecks(
         sites.values().stream().allMatch(site -> site.nodes().isEmpty())
             ? OnQuorum.NOTHING
             : LinstorInspection.ofQuorum(quorum.cluster());
-    sites.forEach(
-        (role, site) -> {
-          Linstor other = sites.getOrDefault(role.other(), Linstor.UNKNOWN);
-          Objects.requireNonNull(findings.get(role))
-              .addAll(LinstorChecks.evaluate(site, other, onQuorum, isActive(zone)));
-        });
+    sites.forEach((role, site) -> {
+      Linstor other = sites.getOrDefault(role.other(), Linstor.UNKNOWN);
+      Objects.requireNonNull(findings.get(role))
+          .addAll(LinstorChecks.evaluate(site, other, onQuorum, isActive(zone)));
+    });
   }
 
   private static boolean isActive(JsonNode zone) {
@@ -194,10 +193,9 @@ public record ClusterChecks(
     String site = zone.path("spec").path(role.value()).path("name").asText();
     return OnboardingPreflight.fence(
         kubeconfig(deployment, role)
-            .map(
-                text ->
-                    inspection.conflictingPolicies(
-                        site, text, rules(terms), deployment, namespaces(zone)))
+            .map(text ->
+                inspection.conflictingPolicies(
+                    site, text, rules(terms), deployment, namespaces(zone)))
             .orElse(List.of()));
   }
 
@@ -243,15 +241,9 @@ public record ClusterChecks(
     for (SiteRole role : SiteRole.values()) {
       String site = zone.path("spec").path(role.value()).path("name").asText();
       kubeconfig(deployment, role)
-          .flatMap(
-              text ->
-                  inspection.cleanUp(
-                      site,
-                      text,
-                      rules(terms),
-                      deployment,
-                      allNamespaces(zone),
-                      quorum.deletions()))
+          .flatMap(text ->
+              inspection.cleanUp(
+                  site, text, rules(terms), deployment, allNamespaces(zone), quorum.deletions()))
           .ifPresent(why -> left.add(site + ": " + why));
     }
     return left;

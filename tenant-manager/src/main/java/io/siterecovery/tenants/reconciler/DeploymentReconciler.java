@@ -380,10 +380,9 @@ public final class DeploymentReconciler {
     List<ZoneProgress.MissingUser> missing =
         users.stream()
             .filter(user -> !user.usable())
-            .map(
-                user ->
-                    new ZoneProgress.MissingUser(
-                        user.secret(), user.name(), user.credential().hasPassword()))
+            .map(user ->
+                new ZoneProgress.MissingUser(
+                    user.secret(), user.name(), user.credential().hasPassword()))
             .toList();
     if (!missing.isEmpty()) {
       checkAgain(deployment, RETRY_USERS);
@@ -422,33 +421,30 @@ public final class DeploymentReconciler {
     zones.recordSites(zone, reached);
     deployments
         .namespace(deployment)
-        .ifPresent(
-            namespace ->
-                new SiteRecords(quorum)
-                    .identify(deployment, namespace, SiteReplacement.verified(zone, reached)));
+        .ifPresent(namespace ->
+            new SiteRecords(quorum)
+                .identify(deployment, namespace, SiteReplacement.verified(zone, reached)));
     boolean passed =
         refusal.isEmpty() && findings.values().stream().allMatch(OnboardingPreflight::passed);
     if (findings.values().stream().allMatch(OnboardingPreflight::passed)) {
       kubeconfigs.passed(deployment);
     }
     List<String> faults = new ArrayList<>(refusal.stream().toList());
-    findings.forEach(
-        (role, found) -> {
-          if (!OnboardingPreflight.passed(found)) {
-            faults.add(
-                zone.path("spec").path(role.value()).path("name").asText()
-                    + ": "
-                    + OnboardingPreflight.summary(found));
-          }
-        });
+    findings.forEach((role, found) -> {
+      if (!OnboardingPreflight.passed(found)) {
+        faults.add(
+            zone.path("spec").path(role.value()).path("name").asText()
+                + ": "
+                + OnboardingPreflight.summary(found));
+      }
+    });
     // The control plane renews the status more often than a slow preflight finishes.
     JsonNode latest =
         deployments
             .zone(deployment)
-            .filter(
-                now ->
-                    Stream.of("/metadata/uid", "/metadata/generation")
-                        .allMatch(field -> now.at(field).equals(zone.at(field))))
+            .filter(now ->
+                Stream.of("/metadata/uid", "/metadata/generation")
+                    .allMatch(field -> now.at(field).equals(zone.at(field))))
             .orElse(zone);
     zones.report(
         latest,

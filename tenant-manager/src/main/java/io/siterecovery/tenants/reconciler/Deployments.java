@@ -248,32 +248,29 @@ public final class Deployments {
     public void observed(GenericKubernetesResource object) {
       JsonNode tree = KubernetesJson.tree(object);
       deployment(tree)
-          .ifPresent(
-              deployment -> {
-                objects.put(deployment, tree);
-                notifyChanged(deployment);
-              });
+          .ifPresent(deployment -> {
+            objects.put(deployment, tree);
+            notifyChanged(deployment);
+          });
     }
 
     @Override
     public void vanished(String namespace, String name) {
       Optional<String> gone =
           objects.entrySet().stream()
-              .filter(
-                  entry ->
-                      name(entry.getValue()).equals(name)
-                          && entry
-                              .getValue()
-                              .at("/metadata/namespace")
-                              .asText("")
-                              .equals(namespace == null ? "" : namespace))
+              .filter(entry ->
+                  name(entry.getValue()).equals(name)
+                      && entry
+                          .getValue()
+                          .at("/metadata/namespace")
+                          .asText("")
+                          .equals(namespace == null ? "" : namespace))
               .map(Map.Entry::getKey)
               .findFirst();
-      gone.ifPresent(
-          deployment -> {
-            objects.remove(deployment);
-            notifyChanged(deployment);
-          });
+      gone.ifPresent(deployment -> {
+        objects.remove(deployment);
+        notifyChanged(deployment);
+      });
     }
 
     @Override

@@ -28,10 +28,8 @@ record KafkaOutages(Deployments deployments, ZoneWrites zones) {
       deployments
           .zone(name)
           .filter(zone -> !reachable || hasOurCondition(zone))
-          .ifPresent(
-              zone ->
-                  zones.change(
-                      zone, (status, now) -> ZoneProgress.withKafka(status, reachable, now)));
+          .ifPresent(zone ->
+              zones.change(zone, (status, now) -> ZoneProgress.withKafka(status, reachable, now)));
     }
   }
 

@@ -136,11 +136,10 @@ final class Kubeconfigs {
       // checked anyway.
       if (before != null && !before.equals(version)) {
         Deployments.deploymentOf(namespace)
-            .ifPresent(
-                deployment -> {
-                  unverified.add(deployment);
-                  changed.accept(deployment);
-                });
+            .ifPresent(deployment -> {
+              unverified.add(deployment);
+              changed.accept(deployment);
+            });
       }
     }
 

@@ -30,13 +30,11 @@ record LinstorGrants(Quorum quorum, Deployments deployments) {
   private List<LinstorGrant> others(String deployment) {
     return deployments.names().stream()
         .filter(name -> !name.equals(deployment))
-        .flatMap(
-            name ->
-                deployments
-                    .namespace(name)
-                    .flatMap(
-                        namespace -> deployments.zone(name).map(zone -> grant(namespace, zone)))
-                    .stream())
+        .flatMap(name ->
+            deployments
+                .namespace(name)
+                .flatMap(namespace -> deployments.zone(name).map(zone -> grant(namespace, zone)))
+                .stream())
         .toList();
   }
 

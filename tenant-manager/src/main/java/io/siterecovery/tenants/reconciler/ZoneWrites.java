@@ -67,12 +67,11 @@ record ZoneWrites(Quorum quorum, Clock clock) {
    */
   void recordSites(JsonNode zone, Map<SiteRole, String> observed) {
     ObjectNode patch = KubernetesJson.mapper().createObjectNode();
-    observed.forEach(
-        (role, uid) -> {
-          if (zone.path("spec").path(role.value()).path("clusterId").isMissingNode()) {
-            patch.withObject("/spec/" + role.value()).put("clusterId", uid);
-          }
-        });
+    observed.forEach((role, uid) -> {
+      if (zone.path("spec").path(role.value()).path("clusterId").isMissingNode()) {
+        patch.withObject("/spec/" + role.value()).put("clusterId", uid);
+      }
+    });
     if (!patch.isEmpty()) {
       merge(zone, patch);
     }

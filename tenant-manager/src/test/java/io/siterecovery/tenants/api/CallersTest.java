@@ -65,14 +65,14 @@ class CallersTest {
     String response =
         path.endsWith("tokenreviews")
             ? """
-                {"status": {"authenticated": true, "audiences": ["%s"], "user":
-                 {"username": "jane", "groups": ["a"],
-                  "extra": {"scopes": ["read", "write"]}}}}\
-                """
+            {"status": {"authenticated": true, "audiences": ["%s"], "user":
+             {"username": "jane", "groups": ["a"],
+              "extra": {"scopes": ["read", "write"]}}}}\
+            """
                 .formatted(audience)
             : """
-                {"status": {"allowed": true}}\
-                """;
+            {"status": {"allowed": true}}\
+            """;
     try {
       return Future.succeededFuture(KubernetesJson.mapper().readTree(response));
     } catch (JsonProcessingException e) {

@@ -51,7 +51,8 @@ class DeploymentTest {
     JsonNode zone =
         json(
             """
-            {"status": {"limits": [{"name": "groups", "used": 2, "limit": 3}]}}""");
+            {"status": {"limits": [{"name": "groups", "used": 2, "limit": 3}]}}\
+            """);
     JsonNode view =
         DeploymentView.of("prod", Optional.of(zone), Optional.empty(), TenantPolicy.of(request));
     assertThat(view.at("/limits/groups").asInt()).isEqualTo(3);
@@ -82,24 +83,30 @@ class DeploymentTest {
                 List.of(
                     json(
                         """
-                        {"spec": {"namespace": "a", "group": "home", "holder": {"at": "east"}}}"""),
+                        {"spec": {"namespace": "a", "group": "home", "holder": {"at": "east"}}}\
+                        """),
                     json(
                         """
-                        {"spec": {"namespace": "a", "group": "away", "holder": {"at": "west"}}}"""),
+                        {"spec": {"namespace": "a", "group": "away", "holder": {"at": "west"}}}\
+                        """),
                     json(
                         """
-                        {"spec": {"namespace": "a", "group": "new", "holder": {"unclaimed": true}}}"""),
+                        {"spec": {"namespace": "a", "group": "new", "holder": {"unclaimed": true}}}\
+                        """),
                     json(
                         """
                         {"spec": {"namespace": "a", "group": "between",
-                                  "holder": {"moving": {"from": "east", "to": "west"}}}}""")),
+                                  "holder": {"moving": {"from": "east", "to": "west"}}}}\
+                        """)),
                 List.of(
                     json(
                         """
-                        {"metadata": {"name": "f1"}, "status": {"status": "InProgress"}}"""),
+                        {"metadata": {"name": "f1"}, "status": {"status": "InProgress"}}\
+                        """),
                     json(
                         """
-                        {"metadata": {"name": "f2"}, "status": {"status": "Completed"}}""")),
+                        {"metadata": {"name": "f2"}, "status": {"status": "Completed"}}\
+                        """)),
                 List.of(
                     json("{\"metadata\": {\"name\": \"open\"}, \"status\": {}}"),
                     json(
@@ -157,9 +164,8 @@ class DeploymentTest {
     assertThat(guards)
         .filteredOn(made -> made.kind().equals(Manifests.RESOURCE_QUOTA))
         .singleElement()
-        .satisfies(
-            made ->
-                assertThat(made.object().at("/spec/hard").toString()).doesNotContain("failovers"));
+        .satisfies(made ->
+            assertThat(made.object().at("/spec/hard").toString()).doesNotContain("failovers"));
     assertThat(guards)
         .filteredOn(made -> made.kind().equals(Manifests.NETWORK_POLICY))
         .extracting(made -> made.object().path("spec").toString())

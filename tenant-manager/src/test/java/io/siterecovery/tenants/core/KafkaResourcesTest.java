@@ -37,11 +37,10 @@ class KafkaResourcesTest {
     List<Acl> readers = of(ClientRole.READER);
     assertThat(readers)
         .isNotEmpty()
-        .allSatisfy(
-            right -> {
-              assertThat(right.verbs()).doesNotContain(Verb.WRITE, Verb.DESCRIBE_CONFIGS);
-              assertThat(prefixOf(right.on())).isEqualTo("dr-prod.");
-            });
+        .allSatisfy(right -> {
+          assertThat(right.verbs()).doesNotContain(Verb.WRITE, Verb.DESCRIBE_CONFIGS);
+          assertThat(prefixOf(right.on())).isEqualTo("dr-prod.");
+        });
   }
 
   @Test
@@ -106,10 +105,9 @@ class KafkaResourcesTest {
 
   private static List<Acl> of(ClientRole party) {
     return PLAN.acls().stream()
-        .filter(
-            right ->
-                right.user().equals(party.user("prod", Slot.A))
-                    || right.user().equals(party.user("prod", Slot.B)))
+        .filter(right ->
+            right.user().equals(party.user("prod", Slot.A))
+                || right.user().equals(party.user("prod", Slot.B)))
         .toList();
   }
 

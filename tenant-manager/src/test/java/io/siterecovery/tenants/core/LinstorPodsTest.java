@@ -14,7 +14,8 @@ class LinstorPodsTest {
       {'effect': 'NoSchedule', 'key': 'node-role.kubernetes.io/control-plane'},
       {'effect': 'NoSchedule', 'key': 'drbd.linbit.com/lost-quorum'},
       {'effect': 'NoExecute', 'key': 'node.kubernetes.io/not-ready', 'operator': 'Exists'},
-      {'effect': 'NoSchedule', 'key': 'node.kubernetes.io/unschedulable', 'operator': 'Exists'}""";
+      {'effect': 'NoSchedule', 'key': 'node.kubernetes.io/unschedulable', 'operator': 'Exists'}\
+      """;
 
   @Test
   void a_satellite_starts_on_a_closed_node_only_if_it_tolerates_the_taint() throws Exception {

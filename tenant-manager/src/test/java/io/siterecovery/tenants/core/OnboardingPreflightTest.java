@@ -99,12 +99,11 @@ class OnboardingPreflightTest {
                 new RequiredPermission("", "namespaces", "patch", ""),
                 new RequiredPermission("", "pods", "patch", ""),
                 new RequiredPermission("", "resourcequotas", "list", "")))
-        .allSatisfy(
-            right -> {
-              Finding rights = finding(evaluate(denied(List.of(right))), Check.RIGHTS);
-              assertThat(rights.outcome()).isEqualTo(Outcome.FAILED);
-              assertThat(rights.message()).contains(right.toString(), "apply rbac-workload.yaml");
-            });
+        .allSatisfy(right -> {
+          Finding rights = finding(evaluate(denied(List.of(right))), Check.RIGHTS);
+          assertThat(rights.outcome()).isEqualTo(Outcome.FAILED);
+          assertThat(rights.message()).contains(right.toString(), "apply rbac-workload.yaml");
+        });
   }
 
   @Test

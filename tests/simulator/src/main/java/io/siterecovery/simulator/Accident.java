@@ -35,11 +35,10 @@ final class Accident extends ScheduledActions {
     for (Machine vm : group.machines()) {
       delete(active, new ObjectKey(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name()));
       vm.claims()
-          .forEach(
-              pvc ->
-                  delete(
-                      active,
-                      new ObjectKey(ResourceKind.PERSISTENT_VOLUME_CLAIM, vm.namespace(), pvc)));
+          .forEach(pvc ->
+              delete(
+                  active,
+                  new ObjectKey(ResourceKind.PERSISTENT_VOLUME_CLAIM, vm.namespace(), pvc)));
     }
   }
 

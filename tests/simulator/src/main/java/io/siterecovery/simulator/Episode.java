@@ -213,20 +213,16 @@ final class Episode {
     }
     world
         .servers()
-        .forEach(
-            server -> {
-              server
-                  .list(ResourceKind.FAILOVER, null)
-                  .forEach(f -> end.put(server.name() + " " + f.key(), how(f)));
-              end.put(server.name() + " leases", names(server, ResourceKind.LEASE, l -> true));
-              end.put(
-                  server.name() + " held by finalizers",
-                  names(
-                      server,
-                      ResourceKind.FAILOVER,
-                      f -> !f.at("metadata", "finalizers").isEmpty()));
-              end.put(server.name() + " fence", fence(server));
-            });
+        .forEach(server -> {
+          server
+              .list(ResourceKind.FAILOVER, null)
+              .forEach(f -> end.put(server.name() + " " + f.key(), how(f)));
+          end.put(server.name() + " leases", names(server, ResourceKind.LEASE, l -> true));
+          end.put(
+              server.name() + " held by finalizers",
+              names(server, ResourceKind.FAILOVER, f -> !f.at("metadata", "finalizers").isEmpty()));
+          end.put(server.name() + " fence", fence(server));
+        });
     return end;
   }
 

@@ -79,12 +79,11 @@ final class FaultInjector implements WriteInterceptor {
     if (!Collections.disjoint(wanted, FaultKind.delayingFacts())) {
       world.delayFacts();
     }
-    QUIRKS.forEach(
-        (fault, quirk) -> {
-          if (has(fault)) {
-            world.add(quirk);
-          }
-        });
+    QUIRKS.forEach((fault, quirk) -> {
+      if (has(fault)) {
+        world.add(quirk);
+      }
+    });
     if (has(FaultKind.CALLS)) {
       network.unreliable(random.of(List.of(0.01, 0.03, 0.1)));
     }

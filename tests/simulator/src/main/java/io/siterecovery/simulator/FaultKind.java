@@ -259,10 +259,9 @@ public enum FaultKind {
     return Stream.of(values())
         .filter(t -> t.flag().equals(word.strip()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "unknown fault '%s'. Valid faults: %s. Presets: %s, %s, %s, %s"
-                        .formatted(word, flags(), NONE, DEFAULT, MIXED, ALL)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "unknown fault '%s'. Valid faults: %s. Presets: %s, %s, %s, %s"
+                    .formatted(word, flags(), NONE, DEFAULT, MIXED, ALL)));
   }
 }

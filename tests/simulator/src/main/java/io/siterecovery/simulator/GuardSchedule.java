@@ -93,11 +93,10 @@ final class GuardSchedule extends ScheduledActions {
       agent.actions().inject(2);
       agent
           .actions()
-          .whenAccepted(
-              action -> {
-                accepted.merge("DRBD action " + action.request().action().raw(), 1, Integer::sum);
-                rules.check(action);
-              });
+          .whenAccepted(action -> {
+            accepted.merge("DRBD action " + action.request().action().raw(), 1, Integer::sum);
+            rules.check(action);
+          });
     }
     every(6, () -> world.replicationCut(random.chance(0.6)));
     every(3, this::startOrStopVm);
@@ -134,15 +133,14 @@ final class GuardSchedule extends ScheduledActions {
         .actions()
         .state(disk.name())
         .map(state -> request(replica, state))
-        .ifPresent(
-            request -> {
-              rules.approved(request.operation(), group);
-              long delay = random.chance(0.4) ? random.between(1, 30_000) * EventQueue.MILLI : 0;
-              events.after(delay, () -> agent.actions().receive(request));
-              if (random.chance(0.2)) {
-                events.after(delay + EventQueue.SECOND, () -> agent.actions().receive(request));
-              }
-            });
+        .ifPresent(request -> {
+          rules.approved(request.operation(), group);
+          long delay = random.chance(0.4) ? random.between(1, 30_000) * EventQueue.MILLI : 0;
+          events.after(delay, () -> agent.actions().receive(request));
+          if (random.chance(0.2)) {
+            events.after(delay + EventQueue.SECOND, () -> agent.actions().receive(request));
+          }
+        });
     events.after(BETWEEN_REQUESTS, this::send);
   }
 

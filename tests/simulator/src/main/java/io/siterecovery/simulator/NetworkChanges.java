@@ -67,14 +67,13 @@ final class NetworkChanges extends ScheduledActions {
 
     east.create(USER, ResourceKind.NETWORK_POLICY, NetworkObjects.defaultDeny(namespace));
     Map.of(World.EAST, "vlan10", World.WEST, "vlan210")
-        .forEach(
-            (site, network) ->
-                world
-                    .at(site)
-                    .create(
-                        USER,
-                        ResourceKind.NETWORK_ATTACHMENT,
-                        Objects.object(ResourceKind.NETWORK_ATTACHMENT, namespace, network)));
+        .forEach((site, network) ->
+            world
+                .at(site)
+                .create(
+                    USER,
+                    ResourceKind.NETWORK_ATTACHMENT,
+                    Objects.object(ResourceKind.NETWORK_ATTACHMENT, namespace, network)));
   }
 
   private void optIn(Group group, boolean mayBeMisconfigured) {
@@ -142,16 +141,14 @@ final class NetworkChanges extends ScheduledActions {
   void end() {
     world.layout().groups().stream()
         .filter(group -> world.isActiveAt(group, World.EAST))
-        .forEach(
-            group -> {
-              ObjectKey route =
-                  new ObjectKey(
-                      ResourceKind.INGRESS, group.namespace(), NetworkObjects.dnsName(group));
-              act(
-                  "user",
-                  () -> "deletes " + route,
-                  () -> world.at(World.EAST).delete(USER, route, null));
-            });
+        .forEach(group -> {
+          ObjectKey route =
+              new ObjectKey(ResourceKind.INGRESS, group.namespace(), NetworkObjects.dnsName(group));
+          act(
+              "user",
+              () -> "deletes " + route,
+              () -> world.at(World.EAST).delete(USER, route, null));
+        });
   }
 
   NetworkRules rules() {
@@ -171,10 +168,9 @@ final class NetworkChanges extends ScheduledActions {
       String target = now.text("spec", "holder", "moving", "to");
       world.layout().groups().stream()
           .filter(group -> group.ownershipName().equals(now.key().name()))
-          .forEach(
-              group ->
-                  deleteCopy(target, group)
-                      .ifPresent(policy -> rules.lostBeforeVerification(group, policy)));
+          .forEach(group ->
+              deleteCopy(target, group)
+                  .ifPresent(policy -> rules.lostBeforeVerification(group, policy)));
       exhaustQuota(target, 30);
     }
   }
@@ -195,21 +191,20 @@ final class NetworkChanges extends ScheduledActions {
     String home = now.key().namespace();
     world.layout().groups().stream()
         .filter(group -> group.ownershipName().equals(now.key().name()))
-        .forEach(
-            group ->
-                events.after(
-                    random.between(10, 20) * EventQueue.SECOND,
-                    () ->
-                        act(
-                            "user",
-                            () -> "requests " + name + " for " + group,
-                            () ->
-                                change
-                                    .server()
-                                    .create(
-                                        USER,
-                                        ResourceKind.FAILOVER,
-                                        Objects.failover(home, name, group, World.EAST, false)))));
+        .forEach(group ->
+            events.after(
+                random.between(10, 20) * EventQueue.SECOND,
+                () ->
+                    act(
+                        "user",
+                        () -> "requests " + name + " for " + group,
+                        () ->
+                            change
+                                .server()
+                                .create(
+                                    USER,
+                                    ResourceKind.FAILOVER,
+                                    Objects.failover(home, name, group, World.EAST, false)))));
   }
 
   private void exhaustQuota(String site, int withinSeconds) {

@@ -29,16 +29,14 @@ record NodeShell(World world, RunTrace trace) {
   static String asDrbdadm(World world, String text) {
     return DRBDSETUP
         .matcher(text)
-        .replaceAll(
-            command ->
-                "drbdadm $1 $2"
-                    + Optional.ofNullable(world.resources().get(command.group(2))).stream()
-                        .flatMap(disk -> disk.replicas().stream())
-                        .filter(
-                            replica -> String.valueOf(replica.nodeId()).equals(command.group(3)))
-                        .map(replica -> ":" + replica.node())
-                        .findFirst()
-                        .orElse(""));
+        .replaceAll(command ->
+            "drbdadm $1 $2"
+                + Optional.ofNullable(world.resources().get(command.group(2))).stream()
+                    .flatMap(disk -> disk.replicas().stream())
+                    .filter(replica -> String.valueOf(replica.nodeId()).equals(command.group(3)))
+                    .map(replica -> ":" + replica.node())
+                    .findFirst()
+                    .orElse(""));
   }
 
   /** Returns whether the text has any commands. */

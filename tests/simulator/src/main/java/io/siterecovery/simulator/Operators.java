@@ -171,14 +171,11 @@ final class Operators extends ScheduledActions {
         .filter(o -> o.object().text("status", "step").equals("AwaitingOperator"))
         .filter(o -> !o.object().at("status", "operation", "commands").isEmpty())
         .toList()
-        .forEach(
-            o ->
-                act(
-                    "user",
-                    () -> "cancels " + o.object().key(),
-                    () ->
-                        edit(
-                            o.server(), USER, o.object().key(), t -> spec(t).put("cancel", true))));
+        .forEach(o ->
+            act(
+                "user",
+                () -> "cancels " + o.object().key(),
+                () -> edit(o.server(), USER, o.object().key(), t -> spec(t).put("cancel", true))));
     NodeShell shell = new NodeShell(world, trace);
     for (Group group : world.layout().groups()) {
       String active = activeSite(group);
@@ -211,10 +208,9 @@ final class Operators extends ScheduledActions {
         world
             .at(World.QUORUM)
             .list(ResourceKind.FAILOVER, namespace)
-            .anyMatch(
-                f ->
-                    f.text("spec", "protectionGroup").equals(group.name())
-                        && f.text("status", "state").isEmpty());
+            .anyMatch(f ->
+                f.text("spec", "protectionGroup").equals(group.name())
+                    && f.text("status", "state").isEmpty());
     if (running || reprotections.merge(group, 1, Integer::sum) > MAX_REPROTECTIONS) {
       return;
     }
@@ -252,34 +248,30 @@ final class Operators extends ScheduledActions {
 
   private void cancelOne() {
     randomRequest()
-        .ifPresent(
-            o ->
-                act(
-                    "user",
-                    () -> "cancels " + o.object().key() + " on " + o.server().name(),
-                    () ->
-                        edit(
-                            o.server(), USER, o.object().key(), t -> spec(t).put("cancel", true))));
+        .ifPresent(o ->
+            act(
+                "user",
+                () -> "cancels " + o.object().key() + " on " + o.server().name(),
+                () -> edit(o.server(), USER, o.object().key(), t -> spec(t).put("cancel", true))));
   }
 
   private void deleteFailover(boolean finalizersOff) {
     randomRequest()
-        .ifPresent(
-            o ->
-                act(
-                    "user",
-                    () ->
-                        "deletes "
-                            + o.object().key()
-                            + " on "
-                            + o.server().name()
-                            + (finalizersOff ? " by force" : ""),
-                    () -> {
-                      o.server().delete(USER, o.object().key(), null);
-                      if (finalizersOff) {
-                        edit(o.server(), USER, o.object().key(), t -> meta(t).remove("finalizers"));
-                      }
-                    }));
+        .ifPresent(o ->
+            act(
+                "user",
+                () ->
+                    "deletes "
+                        + o.object().key()
+                        + " on "
+                        + o.server().name()
+                        + (finalizersOff ? " by force" : ""),
+                () -> {
+                  o.server().delete(USER, o.object().key(), null);
+                  if (finalizersOff) {
+                    edit(o.server(), USER, o.object().key(), t -> meta(t).remove("finalizers"));
+                  }
+                }));
   }
 
   /** Recreates an old Failover, as a GitOps tool or a restore would. */
@@ -287,19 +279,18 @@ final class Operators extends ScheduledActions {
     List<ApiServerObject> done =
         allRequests().filter(o -> !o.object().text("status", "state").isEmpty()).toList();
     (done.isEmpty() ? randomRequest() : Optional.of(random.of(done)))
-        .ifPresent(
-            o ->
-                act(
-                    "git",
-                    () -> "recreates " + o.object().key() + " on " + o.server().name(),
-                    () -> {
-                      ObjectNode again = o.object().tree().deepCopy();
-                      again.remove("status");
-                      meta(again).retain("name", "namespace");
-                      if (o.server().get(o.object().key()).isPresent()) {
-                        o.server().delete(GIT, o.object().key(), null);
-                      }
-                      o.server().create(GIT, ResourceKind.FAILOVER, again);
-                    }));
+        .ifPresent(o ->
+            act(
+                "git",
+                () -> "recreates " + o.object().key() + " on " + o.server().name(),
+                () -> {
+                  ObjectNode again = o.object().tree().deepCopy();
+                  again.remove("status");
+                  meta(again).retain("name", "namespace");
+                  if (o.server().get(o.object().key()).isPresent()) {
+                    o.server().delete(GIT, o.object().key(), null);
+                  }
+                  o.server().create(GIT, ResourceKind.FAILOVER, again);
+                }));
   }
 }

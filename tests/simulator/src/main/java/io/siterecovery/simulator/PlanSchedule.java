@@ -388,15 +388,14 @@ final class PlanSchedule {
     List<String> end = new ArrayList<>();
     quorum
         .list(ResourceKind.RECOVERY_RUN, HOME)
-        .forEach(
-            run ->
-                end.add(
-                    run.text("status", "state")
-                        + " "
-                        + run.text("status", "result")
-                        + (run.text("status", "failure").contains("snapshot")
-                            ? " in a snapshot"
-                            : "")));
+        .forEach(run ->
+            end.add(
+                run.text("status", "state")
+                    + " "
+                    + run.text("status", "result")
+                    + (run.text("status", "failure").contains("snapshot")
+                        ? " in a snapshot"
+                        : "")));
     for (String site : List.of(World.EAST, World.WEST)) {
       end.add(
           layout.groups().stream().filter(group -> rules.runsAt(group, site)).count()

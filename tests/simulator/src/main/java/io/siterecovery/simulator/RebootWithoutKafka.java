@@ -37,11 +37,10 @@ record RebootWithoutKafka(
         world.layout().groups().stream()
             .filter(group -> isActiveAt(group, site))
             .flatMap(group -> group.machines().stream())
-            .filter(
-                vm ->
-                    runs(vm, site)
-                        && !runs(vm, World.EAST.equals(site) ? World.WEST : World.EAST)
-                        && !isDenied(vm, site, node))
+            .filter(vm ->
+                runs(vm, site)
+                    && !runs(vm, World.EAST.equals(site) ? World.WEST : World.EAST)
+                    && !isDenied(vm, site, node))
             .toList();
     trace.log("broker", () -> "is down for a reboot of " + node);
     world.broker().away(true);
@@ -55,10 +54,8 @@ record RebootWithoutKafka(
     until.accept(events.micros() + 10 * SECOND);
     allowed.stream()
         .filter(vm -> isDenied(vm, site, node))
-        .forEach(
-            vm ->
-                oracle.found(
-                    "BootsNeedNoKafka", vm + " cannot start on " + site + ", which owns it"));
+        .forEach(vm ->
+            oracle.found("BootsNeedNoKafka", vm + " cannot start on " + site + ", which owns it"));
     trace.log("broker", () -> "is back");
     world.broker().away(false);
   }

@@ -95,16 +95,15 @@ final class Rescuer extends ScheduledActions {
         .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
         .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
         .filter(f -> f.text("status", "state").isEmpty())
-        .forEach(
-            f -> {
-              if (!world.agentsAct(group)) {
-                runPrintedCommands(f);
-              }
-              rescheduleVm(f);
-              if (f.text("status", "message").contains("kubectl describe node ")) {
-                new ManualReleases(world, trace, USER).run();
-              }
-            });
+        .forEach(f -> {
+          if (!world.agentsAct(group)) {
+            runPrintedCommands(f);
+          }
+          rescheduleVm(f);
+          if (f.text("status", "message").contains("kubectl describe node ")) {
+            new ManualReleases(world, trace, USER).run();
+          }
+        });
     Optional<Stored> failover = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
     if (failover.isPresent() && failover.get().text("status", "state").isEmpty()) {
       endSeen.remove(group);
@@ -125,14 +124,13 @@ final class Rescuer extends ScheduledActions {
 
   boolean allRun(Group group) {
     return group.machines().stream()
-        .allMatch(
-            m ->
-                world
-                    .at(target)
-                    .get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, m.namespace(), m.name())
-                    .filter(vmi -> !vmi.deleting())
-                    .filter(vmi -> vmi.text("status", "phase").equals("Running"))
-                    .isPresent());
+        .allMatch(m ->
+            world
+                .at(target)
+                .get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, m.namespace(), m.name())
+                .filter(vmi -> !vmi.deleting())
+                .filter(vmi -> vmi.text("status", "phase").equals("Running"))
+                .isPresent());
   }
 
   private void request(Group group, boolean dryRun) {

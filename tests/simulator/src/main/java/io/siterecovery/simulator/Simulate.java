@@ -148,12 +148,11 @@ public final class Simulate implements Callable<Integer> {
     }
     return List.of(
         Mutants.named(mutant)
-            .orElseThrow(
-                () ->
-                    new ParameterException(
-                        commandLine(),
-                        "--mutant: unknown bug '%s'. Valid values: %s, %s"
-                            .formatted(mutant, names(), ALL))));
+            .orElseThrow(() ->
+                new ParameterException(
+                    commandLine(),
+                    "--mutant: unknown bug '%s'. Valid values: %s, %s"
+                        .formatted(mutant, names(), ALL))));
   }
 
   private static String names() {
@@ -267,12 +266,11 @@ public final class Simulate implements Callable<Integer> {
   /** Prints the results and stops the workers after Ctrl-C. */
   private Thread onInterrupt(WorkerPool workers, Runnable print) {
     Thread hook =
-        new Thread(
-            () -> {
-              stopping = true;
-              workers.close();
-              print.run();
-            });
+        new Thread(() -> {
+          stopping = true;
+          workers.close();
+          print.run();
+        });
     Runtime.getRuntime().addShutdownHook(hook);
     return hook;
   }

@@ -241,10 +241,9 @@ final class SnapshotSchedule {
     rules.checkEnd(snapshot);
     Map<String, Integer> ends = new TreeMap<>();
     machines()
-        .forEach(
-            vm ->
-                ends.merge(
-                    rules.runsFromSnapshot(vm) ? "FromSnapshot" : "FromReplicas", 1, Integer::sum));
+        .forEach(vm ->
+            ends.merge(
+                rules.runsFromSnapshot(vm) ? "FromSnapshot" : "FromReplicas", 1, Integer::sum));
     return new Outcome(
         id,
         Optional.ofNullable(first),

@@ -77,14 +77,12 @@ final class TaintedNodeFailovers {
   private List<Group> elsewhere(String site, Group otherwise) {
     List<Group> groups =
         world.layout().groups().stream()
-            .filter(
-                g ->
-                    world
-                        .at(World.QUORUM)
-                        .get(
-                            ResourceKind.GROUP_OWNERSHIP, "dr-" + g.deployment(), g.ownershipName())
-                        .filter(o -> !o.text("spec", "holder", "at").equals(site))
-                        .isPresent())
+            .filter(g ->
+                world
+                    .at(World.QUORUM)
+                    .get(ResourceKind.GROUP_OWNERSHIP, "dr-" + g.deployment(), g.ownershipName())
+                    .filter(o -> !o.text("spec", "holder", "at").equals(site))
+                    .isPresent())
             .toList();
     return groups.isEmpty() ? List.of(otherwise) : groups;
   }

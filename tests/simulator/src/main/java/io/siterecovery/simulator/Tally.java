@@ -21,11 +21,10 @@ public final class Tally {
     outcome.results().forEach((end, n) -> ends.merge(end, n, Integer::sum));
     outcome
         .violation()
-        .ifPresent(
-            v -> {
-              violations++;
-              broken.merge(v.rule(), 1, Integer::sum);
-            });
+        .ifPresent(v -> {
+          violations++;
+          broken.merge(v.rule(), 1, Integer::sum);
+        });
   }
 
   public synchronized long schedules() {

@@ -63,17 +63,16 @@ final class UserChanges extends ScheduledActions {
     world
         .at(site)
         .get(key)
-        .ifPresent(
-            object -> {
-              ObjectNode clone = object.tree().deepCopy();
-              clone.remove("status");
-              meta(clone).retain("namespace", "annotations").put("name", "clone-" + ++changes);
-              change.accept(clone);
-              act(
-                  "user",
-                  () -> "clones " + key + " on " + site,
-                  () -> world.at(site).create(USER, key.kind(), clone));
-            });
+        .ifPresent(object -> {
+          ObjectNode clone = object.tree().deepCopy();
+          clone.remove("status");
+          meta(clone).retain("namespace", "annotations").put("name", "clone-" + ++changes);
+          change.accept(clone);
+          act(
+              "user",
+              () -> "clones " + key + " on " + site,
+              () -> world.at(site).create(USER, key.kind(), clone));
+        });
   }
 
   /** Deletes the group's object at its first site, once the other one is active. */

@@ -61,16 +61,15 @@ class ExcusesTest {
     world
         .at(EAST)
         .list(ResourceKind.VIRTUAL_MACHINE, "shop")
-        .forEach(
-            vm ->
-                world
-                    .at(EAST)
-                    .update(
-                        PRODUCT,
-                        vm.key(),
-                        tree ->
-                            tree.withObject("/metadata/annotations")
-                                .put(ApiGroups.CLAIM, "prod/shop.web/1/1")));
+        .forEach(vm ->
+            world
+                .at(EAST)
+                .update(
+                    PRODUCT,
+                    vm.key(),
+                    tree ->
+                        tree.withObject("/metadata/annotations")
+                            .put(ApiGroups.CLAIM, "prod/shop.web/1/1")));
     pass(30);
   }
 

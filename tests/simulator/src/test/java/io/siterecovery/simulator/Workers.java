@@ -39,11 +39,10 @@ final class Workers {
           tally.add(outcome);
           outcome
               .violation()
-              .ifPresent(
-                  violation ->
-                      broken.add(
-                          "bin/simulate --seed %d --faults %s: %s"
-                              .formatted(outcome.seed(), FaultKind.write(faults), violation)));
+              .ifPresent(violation ->
+                  broken.add(
+                      "bin/simulate --seed %d --faults %s: %s"
+                          .formatted(outcome.seed(), FaultKind.write(faults), violation)));
         });
     assertThat(broken).isEmpty();
     assertThat(tally.schedules()).isEqualTo(schedules);

@@ -225,13 +225,12 @@ final class AgentBench implements Callable<Integer> {
   private Delays delays(StateWatch watch) {
     Map<Integer, Long> arrived = watch.arrived();
     List<Double> all = new ArrayList<>();
-    reported.forEach(
-        (number, at) -> {
-          Long there = arrived.get(number);
-          if (there != null) {
-            all.add((there - at) / MILLIS);
-          }
-        });
+    reported.forEach((number, at) -> {
+      Long there = arrived.get(number);
+      if (there != null) {
+        all.add((there - at) / MILLIS);
+      }
+    });
     Collections.sort(all);
     return new Delays(all.get(all.size() / 2), all.get(all.size() * 99 / 100), all.getLast());
   }

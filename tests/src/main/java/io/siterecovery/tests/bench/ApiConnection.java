@@ -58,12 +58,11 @@ final class ApiConnection implements AutoCloseable {
     try {
       return client
           .request(request(method, path))
-          .compose(
-              request ->
-                  request
-                      .putHeader("Content-Type", contentType)
-                      .send(Buffer.buffer(body))
-                      .compose(ApiConnection::success))
+          .compose(request ->
+              request
+                  .putHeader("Content-Type", contentType)
+                  .send(Buffer.buffer(body))
+                  .compose(ApiConnection::success))
           .await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw new IllegalStateException(method + " " + path + " failed", e);
@@ -89,13 +88,12 @@ final class ApiConnection implements AutoCloseable {
   private static Future<Buffer> success(HttpClientResponse response) {
     return response
         .body()
-        .map(
-            body -> {
-              if (response.statusCode() >= 300) {
-                throw new IllegalStateException(response.statusCode() + " " + body);
-              }
-              return body;
-            });
+        .map(body -> {
+          if (response.statusCode() >= 300) {
+            throw new IllegalStateException(response.statusCode() + " " + body);
+          }
+          return body;
+        });
   }
 
   @Override

@@ -116,14 +116,13 @@ final class BareApi implements AutoCloseable {
 
   private CompletableFuture<JsonNode> send(HttpRequest.Builder request) {
     return http.sendAsync(request.build(), BodyHandlers.ofString())
-        .thenApply(
-            response -> {
-              if (response.statusCode() >= 300) {
-                throw new IllegalStateException(
-                    response.request().method() + " " + response.uri() + ": " + response.body());
-              }
-              return parse(response.body());
-            });
+        .thenApply(response -> {
+          if (response.statusCode() >= 300) {
+            throw new IllegalStateException(
+                response.request().method() + " " + response.uri() + ": " + response.body());
+          }
+          return parse(response.body());
+        });
   }
 
   static JsonNode parse(String text) {

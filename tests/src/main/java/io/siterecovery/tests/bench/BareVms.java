@@ -19,12 +19,11 @@ record BareVms(BareApi site, List<Group> groups) {
   Duration start() {
     List<String> vms = vms();
     try (WatchedCollection instances = new WatchedCollection(site, INSTANCES)) {
-      return Bench.timed(
-          () -> {
-            setRunStrategy(vms, "Always");
-            instances.untilEach(
-                "running VMs", vms, vmi -> vmi.at("/status/phase").asText().equals("Running"));
-          });
+      return Bench.timed(() -> {
+        setRunStrategy(vms, "Always");
+        instances.untilEach(
+            "running VMs", vms, vmi -> vmi.at("/status/phase").asText().equals("Running"));
+      });
     }
   }
 
@@ -35,12 +34,11 @@ record BareVms(BareApi site, List<Group> groups) {
         WatchedCollection attachments = new WatchedCollection(site, ATTACHMENTS)) {
       // Each VM has one disk.
       int others = site.get(ATTACHMENTS).path("items").size() - vms.size();
-      return Bench.timed(
-          () -> {
-            setRunStrategy(vms, "Halted");
-            instances.untilEach("stopped VMs", vms, JsonNode::isMissingNode);
-            attachments.until("detached disks", all -> all.size() <= others);
-          });
+      return Bench.timed(() -> {
+        setRunStrategy(vms, "Halted");
+        instances.untilEach("stopped VMs", vms, JsonNode::isMissingNode);
+        attachments.until("detached disks", all -> all.size() <= others);
+      });
     }
   }
 

@@ -153,10 +153,9 @@ final class Fleet implements AutoCloseable {
         && status
             .path("conditions")
             .valueStream()
-            .anyMatch(
-                c ->
-                    c.path("type").asText().equals("Synced")
-                        && c.path("status").asText().equals("True"));
+            .anyMatch(c ->
+                c.path("type").asText().equals("Synced")
+                    && c.path("status").asText().equals("True"));
   }
 
   /** Returns when each ProtectionZone has this status for its primary, and a healthy DR site. */
@@ -165,10 +164,9 @@ final class Fleet implements AutoCloseable {
         "primary sites that are " + status,
         all ->
             all.values().stream()
-                .allMatch(
-                    zone ->
-                        zone.at("/status/sites/0/verdict").asText().equals(status)
-                            && zone.at("/status/sites/1/verdict").asText().equals("Healthy")));
+                .allMatch(zone ->
+                    zone.at("/status/sites/0/verdict").asText().equals(status)
+                        && zone.at("/status/sites/1/verdict").asText().equals("Healthy")));
   }
 
   /**
@@ -239,19 +237,21 @@ final class Fleet implements AutoCloseable {
             .map(vm -> "{\"name\": \"" + vm + "\"}")
             .collect(Collectors.joining(", "));
     return """
-        {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "ProtectionGroup",
-         "metadata": {"name": "%s"},
-         "spec": {"desiredState": "running", "virtualMachines": [%s]}}"""
+    {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "ProtectionGroup",
+     "metadata": {"name": "%s"},
+     "spec": {"desiredState": "running", "virtualMachines": [%s]}}\
+    """
         .formatted(group.name(), members);
   }
 
   private static String failover(
       String prefix, Group group, String target, String type, boolean dryRun) {
     return """
-        {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "Failover",
-         "metadata": {"name": "%s-%s"},
-         "spec": {"protectionGroup": "%s", "targetCluster": "%s", "failoverType": "%s",
-                  "dryRun": %s}}"""
+    {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "Failover",
+     "metadata": {"name": "%s-%s"},
+     "spec": {"protectionGroup": "%s", "targetCluster": "%s", "failoverType": "%s",
+              "dryRun": %s}}\
+    """
         .formatted(prefix, group.name(), group.name(), target, type, dryRun);
   }
 

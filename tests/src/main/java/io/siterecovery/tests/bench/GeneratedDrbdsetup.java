@@ -132,7 +132,8 @@ final class GeneratedDrbdsetup implements AutoCloseable {
           """
           {"resource":"%s","options":{"quorum":"majority","on-no-quorum":"io-error"},"connections":[
           {"_peer_node_id":1,"net":{"protocol":"C","allow-two-primaries":false}},
-          {"_peer_node_id":2,"net":{"protocol":"C","allow-two-primaries":false}}]}"""
+          {"_peer_node_id":2,"net":{"protocol":"C","allow-two-primaries":false}}]}\
+          """
               .formatted(name));
     }
     return "[" + String.join(",", all) + "]";

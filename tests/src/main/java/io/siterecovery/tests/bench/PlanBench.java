@@ -50,11 +50,8 @@ final class PlanBench implements Callable<Integer> {
     try (Fleet fleet = Fleet.start(groups, 1)) {
       List<List<Group>> stages =
           IntStream.range(0, stageCount)
-              .mapToObj(
-                  i ->
-                      fleet
-                          .groups()
-                          .subList(i * groups / stageCount, (i + 1) * groups / stageCount))
+              .mapToObj(i ->
+                  fleet.groups().subList(i * groups / stageCount, (i + 1) * groups / stageCount))
               .toList();
       // The first pass warms up the control plane.
       plainFailovers(fleet, stages);
@@ -94,9 +91,8 @@ final class PlanBench implements Callable<Integer> {
     ArrayNode plan = JsonNodeFactory.instance.arrayNode();
     for (List<Group> stage : stages) {
       ArrayNode named = plan.addObject().put("name", "stage-" + plan.size()).putArray("groups");
-      stage.forEach(
-          group ->
-              named.addObject().put("namespace", group.deployment()).put("name", group.name()));
+      stage.forEach(group ->
+          named.addObject().put("namespace", group.deployment()).put("name", group.name()));
     }
     try (WatchedCollection runs = new WatchedCollection(quorum, HOME + "recoveryruns")) {
       quorum.create(HOME + "recoveryplans", manifest("RecoveryPlan", "\"stages\": " + plan)).join();
@@ -117,8 +113,9 @@ final class PlanBench implements Callable<Integer> {
 
   private static String manifest(String kind, String spec) {
     return """
-        {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "%s",
-         "metadata": {"name": "bench"}, "spec": {%s}}"""
+    {"apiVersion": "siterecovery.trilio.io/v1alpha1", "kind": "%s",
+     "metadata": {"name": "bench"}, "spec": {%s}}\
+    """
         .formatted(kind, spec);
   }
 

@@ -148,14 +148,13 @@ final class SandboxBench implements Callable<Integer> {
       for (int writer = 0; writer < WRITERS; writer++) {
         int id = writer;
         writers.add(
-            pool.submit(
-                () -> {
-                  int n = 0;
-                  while (System.nanoTime() < until) {
-                    work.run(id, n++);
-                  }
-                  return n;
-                }));
+            pool.submit(() -> {
+              int n = 0;
+              while (System.nanoTime() < until) {
+                work.run(id, n++);
+              }
+              return n;
+            }));
       }
       long done = 0;
       for (Future<Integer> writer : writers) {
@@ -252,12 +251,11 @@ final class SandboxBench implements Callable<Integer> {
         for (int writer = 0; writer < WRITERS; writer++) {
           int first = writer;
           writers.add(
-              pool.submit(
-                  () -> {
-                    for (int n = first; n < vms; n += WRITERS) {
-                      bytes.addAndGet(create(n));
-                    }
-                  }));
+              pool.submit(() -> {
+                for (int n = first; n < vms; n += WRITERS) {
+                  bytes.addAndGet(create(n));
+                }
+              }));
         }
         for (Future<?> writer : writers) {
           writer.get();
@@ -293,13 +291,12 @@ final class SandboxBench implements Callable<Integer> {
         events.clear();
         Thread sender =
             Thread.ofVirtual()
-                .start(
-                    () ->
-                        api.send(
-                            HttpMethod.PATCH,
-                            vm(0),
-                            MERGE,
-                            "{\"metadata\":{\"annotations\":{\"t\":\"" + got + "\"}}}"));
+                .start(() ->
+                    api.send(
+                        HttpMethod.PATCH,
+                        vm(0),
+                        MERGE,
+                        "{\"metadata\":{\"annotations\":{\"t\":\"" + got + "\"}}}"));
         Long event = events.poll(5, TimeUnit.SECONDS);
         sender.join();
         if (event == null) {
@@ -330,25 +327,25 @@ final class SandboxBench implements Callable<Integer> {
 
     static String vmJson(int n, String namespace) {
       return """
-          {"apiVersion":"kubevirt.io/v1","kind":"VirtualMachine",
-           "metadata":{"name":"vm%1$d","namespace":"%2$s","labels":{"app":"a%1$d"}},
-           "spec":{"running":true,"template":{"metadata":{"labels":{"kubevirt.io/vm":"vm%1$d"}},
-            "spec":{"terminationGracePeriodSeconds":180,"domain":{"resources":{"requests":{"memory":"1Gi"}},
-             "devices":{"disks":[{"name":"root","disk":{"bus":"virtio"}},{"name":"data","disk":{"bus":"virtio"}}],
-              "interfaces":[{"name":"default","macAddress":"02:00:00:00:00:01","masquerade":{}}]}},
-             "networks":[{"name":"default","pod":{}}],
-             "volumes":[{"name":"root","persistentVolumeClaim":{"claimName":"vm%1$d-0"}},
-              {"name":"data","persistentVolumeClaim":{"claimName":"vm%1$d-1"}}]}}}}
-          """
+      {"apiVersion":"kubevirt.io/v1","kind":"VirtualMachine",
+       "metadata":{"name":"vm%1$d","namespace":"%2$s","labels":{"app":"a%1$d"}},
+       "spec":{"running":true,"template":{"metadata":{"labels":{"kubevirt.io/vm":"vm%1$d"}},
+        "spec":{"terminationGracePeriodSeconds":180,"domain":{"resources":{"requests":{"memory":"1Gi"}},
+         "devices":{"disks":[{"name":"root","disk":{"bus":"virtio"}},{"name":"data","disk":{"bus":"virtio"}}],
+          "interfaces":[{"name":"default","macAddress":"02:00:00:00:00:01","masquerade":{}}]}},
+         "networks":[{"name":"default","pod":{}}],
+         "volumes":[{"name":"root","persistentVolumeClaim":{"claimName":"vm%1$d-0"}},
+          {"name":"data","persistentVolumeClaim":{"claimName":"vm%1$d-1"}}]}}}}
+      """
           .formatted(n, namespace);
     }
 
     private static String claimJson(int n, int disk) {
       return """
-          {"metadata":{"name":"vm%d-%d","annotations":{"volume.kubernetes.io/storage-provisioner":"linstor.csi.linbit.com"}},
-           "spec":{"storageClassName":"replicated","volumeMode":"Block","accessModes":["ReadWriteMany"],
-            "resources":{"requests":{"storage":"10Gi"}}}}
-          """
+      {"metadata":{"name":"vm%d-%d","annotations":{"volume.kubernetes.io/storage-provisioner":"linstor.csi.linbit.com"}},
+       "spec":{"storageClassName":"replicated","volumeMode":"Block","accessModes":["ReadWriteMany"],
+        "resources":{"requests":{"storage":"10Gi"}}}}
+      """
           .formatted(n, disk);
     }
 

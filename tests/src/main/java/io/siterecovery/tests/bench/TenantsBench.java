@@ -175,11 +175,10 @@ final class TenantsBench implements Callable<Integer> {
     try (BareApi quorum = new BareApi(fleet.quorumKubeconfig());
         WatchedCollection zones = new WatchedCollection(quorum, Fleet.API + "protectionzones")) {
       Fleet.awaitPrimaries(zones, "Healthy");
-      return Bench.timed(
-          () -> {
-            fleet.losePrimarySites();
-            Fleet.awaitPrimaries(zones, "SiteDown");
-          });
+      return Bench.timed(() -> {
+        fleet.losePrimarySites();
+        Fleet.awaitPrimaries(zones, "SiteDown");
+      });
     }
   }
 

@@ -49,22 +49,22 @@ public final class Access {
 
   String kubeconfigBearing(String token) {
     return """
-        apiVersion: v1
-        kind: Config
-        current-context: c
-        clusters:
-        - name: c
-          cluster:
-            server: %s
-            certificate-authority-data: %s
-        users:
-        - name: u
-          user:
-            token: %s
-        contexts:
-        - name: c
-          context: {cluster: c, user: u}
-        """
+    apiVersion: v1
+    kind: Config
+    current-context: c
+    clusters:
+    - name: c
+      cluster:
+        server: %s
+        certificate-authority-data: %s
+    users:
+    - name: u
+      user:
+        token: %s
+    contexts:
+    - name: c
+      context: {cluster: c, user: u}
+    """
         .formatted(server(), cluster.path("certificate-authority-data").asText(), token);
   }
 

@@ -56,14 +56,13 @@ public final class Suite {
       byArea.computeIfAbsent(row.area(), a -> new ArrayList<>()).add(row.name() + since);
     }
     StringBuilder table = new StringBuilder("| part | rows |\n|---|---|\n");
-    byArea.forEach(
-        (area, rows) ->
-            table
-                .append("| ")
-                .append(area)
-                .append(" | ")
-                .append(String.join(" · ", rows).replace("|", "\\|"))
-                .append(" |\n"));
+    byArea.forEach((area, rows) ->
+        table
+            .append("| ")
+            .append(area)
+            .append(" | ")
+            .append(String.join(" · ", rows).replace("|", "\\|"))
+            .append(" |\n"));
     return table.append("\n").append(rows().size()).append(" rows.\n").toString();
   }
 }

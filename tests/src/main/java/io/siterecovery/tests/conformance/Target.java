@@ -146,11 +146,10 @@ public final class Target implements AutoCloseable {
     String path =
         "/apis/%s/%s/%s"
             .formatted(spec.path("group").asText(), version, spec.at("/names/plural").asText());
-    eventually(
-        () -> {
-          assertThat(admin.get(CRDS + "/" + name).text()).contains("Established");
-          assertThat(admin.get(path).code()).isEqualTo(200);
-        });
+    eventually(() -> {
+      assertThat(admin.get(CRDS + "/" + name).text()).contains("Established");
+      assertThat(admin.get(path).code()).isEqualTo(200);
+    });
   }
 
   /** A file beside the rows, with this run's group in place of {@code GROUP}. */

@@ -100,11 +100,10 @@ record ClusterFile(
   private static Clusters.Kubeconfigs kubeconfigs(YamlMap root) {
     YamlMap files =
         map(root, "kubeconfigs", List.of("primary", "dr", "quorum"))
-            .orElseThrow(
-                () ->
-                    root.refused(
-                        "kubeconfigs",
-                        "the file has no kubeconfigs. Add them, with the fields primary, dr and quorum"));
+            .orElseThrow(() ->
+                root.refused(
+                    "kubeconfigs",
+                    "the file has no kubeconfigs. Add them, with the fields primary, dr and quorum"));
     return new Clusters.Kubeconfigs(
         path(files, "primary"), path(files, "dr"), path(files, "quorum"));
   }
@@ -125,17 +124,16 @@ record ClusterFile(
   private static Map<Command, String> commands(YamlMap root) {
     Map<Command, String> commands = new EnumMap<>(Command.class);
     map(root, "commands", Stream.of(Command.values()).map(Command::field).toList())
-        .ifPresent(
-            given -> {
-              for (Command command : Command.values()) {
-                Optional.ofNullable(given.text(command.field()))
-                    .ifPresent(text -> commands.put(command, text));
-              }
-              pair(given, Command.SITE_OFF, Command.SITE_ON);
-              pair(given, Command.NODE_OFF, Command.NODE_ON);
-              pair(given, Command.CUT_LINK, Command.RESTORE_LINK);
-              pair(given, Command.ISOLATE_SITE, Command.RECONNECT_SITE);
-            });
+        .ifPresent(given -> {
+          for (Command command : Command.values()) {
+            Optional.ofNullable(given.text(command.field()))
+                .ifPresent(text -> commands.put(command, text));
+          }
+          pair(given, Command.SITE_OFF, Command.SITE_ON);
+          pair(given, Command.NODE_OFF, Command.NODE_ON);
+          pair(given, Command.CUT_LINK, Command.RESTORE_LINK);
+          pair(given, Command.ISOLATE_SITE, Command.RECONNECT_SITE);
+        });
     return commands;
   }
 

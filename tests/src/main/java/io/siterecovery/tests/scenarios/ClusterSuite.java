@@ -139,10 +139,9 @@ final class ClusterSuite implements AutoCloseable {
 
   private boolean remove(ClusterTestbed bed, Predicate<String> kept) {
     Map<String, String> left = new Removal(bed).removeAll(kept);
-    left.forEach(
-        (name, why) ->
-            session.print(
-                "NOT REMOVED %s: %s. Fix that, and run again with --clean".formatted(name, why)));
+    left.forEach((name, why) ->
+        session.print(
+            "NOT REMOVED %s: %s. Fix that, and run again with --clean".formatted(name, why)));
     return left.isEmpty();
   }
 

@@ -105,11 +105,10 @@ final class Clusters {
   JsonNode zone() {
     return quorum().list(ResourceKind.PROTECTION_ZONE, deploymentNamespace()).stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                Failure.configuration(
-                    "the quorum cluster has no deployment %s. List the deployments with: kubectl get protectionzones -A"
-                        .formatted(deployment)));
+        .orElseThrow(() ->
+            Failure.configuration(
+                "the quorum cluster has no deployment %s. List the deployments with: kubectl get protectionzones -A"
+                    .formatted(deployment)));
   }
 
   /** Sets the deployment's {@code failureResponse}. */

@@ -49,12 +49,11 @@ final class Groups {
   List<JsonNode> failovers() {
     return clusters.quorum().list(ResourceKind.FAILOVER, clusters.deploymentNamespace()).stream()
         .filter(failover -> !failover.at("/spec/dryRun").asBoolean())
-        .filter(
-            failover ->
-                failover
-                    .at("/spec/protectionGroupNamespace")
-                    .asText(clusters.namespace())
-                    .equals(clusters.namespace()))
+        .filter(failover ->
+            failover
+                .at("/spec/protectionGroupNamespace")
+                .asText(clusters.namespace())
+                .equals(clusters.namespace()))
         .sorted(Comparator.comparing(f -> f.at("/metadata/creationTimestamp").asText()))
         .toList();
   }
@@ -63,9 +62,8 @@ final class Groups {
   String request(Layout layout, Site target, Consumer<ObjectNode> spec) {
     ObjectNode failover = Clusters.object(ResourceKind.FAILOVER, "");
     failover.putObject("metadata").put("generateName", layout.group() + "-");
-    timeouts.forEach(
-        (name, seconds) ->
-            failover.withObject("/metadata/annotations").put(ApiGroups.PREFIX + name, seconds));
+    timeouts.forEach((name, seconds) ->
+        failover.withObject("/metadata/annotations").put(ApiGroups.PREFIX + name, seconds));
     spec.accept(
         failover
             .putObject("spec")

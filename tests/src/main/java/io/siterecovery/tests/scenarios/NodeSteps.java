@@ -33,10 +33,9 @@ final class NodeSteps {
     trial.until(
         "migrated",
         () ->
-            trial.each(
-                layout ->
-                    Optional.ofNullable(migrations.get(layout))
-                        .flatMap(name -> unfinished(layout, name))));
+            trial.each(layout ->
+                Optional.ofNullable(migrations.get(layout))
+                    .flatMap(name -> unfinished(layout, name))));
     awaitRunning("running on another node", migratable, onAnotherNode(before));
     trial.settle();
     expectNoRestart(before, _ -> true);
@@ -66,13 +65,12 @@ final class NodeSteps {
         () -> {
           Instant since = Instant.now();
           bed.session().last(bed.session().pace().frozenAfter());
-          return trial.each(
-              layout ->
-                  hit.test(layout)
-                          && bed.disks().acknowledgedSince(since, layout, Site.PRIMARY) > 0
-                          && isSame(before, layout, vms.instances().apply(layout))
-                      ? Optional.of("the guest writes")
-                      : Optional.empty());
+          return trial.each(layout ->
+              hit.test(layout)
+                      && bed.disks().acknowledgedSince(since, layout, Site.PRIMARY) > 0
+                      && isSame(before, layout, vms.instances().apply(layout))
+                  ? Optional.of("the guest writes")
+                  : Optional.empty());
         });
     trial.repair();
     awaitRunning("restarted", hit, (layout, now) -> !isSame(before, layout, now));
@@ -141,14 +139,13 @@ final class NodeSteps {
         what,
         () -> {
           Function<Layout, JsonNode> instances = vms.instances();
-          return trial.each(
-              layout -> {
-                JsonNode vmi = instances.apply(layout);
-                boolean met = Vms.phase(vmi).equals("Running") && test.test(layout, vmi);
-                return met || !wanted.test(layout)
-                    ? Optional.empty()
-                    : Optional.of(vms.describe(layout));
-              });
+          return trial.each(layout -> {
+            JsonNode vmi = instances.apply(layout);
+            boolean met = Vms.phase(vmi).equals("Running") && test.test(layout, vmi);
+            return met || !wanted.test(layout)
+                ? Optional.empty()
+                : Optional.of(vms.describe(layout));
+          });
         });
     trial.awaitWrites(Site.PRIMARY, wanted);
   }

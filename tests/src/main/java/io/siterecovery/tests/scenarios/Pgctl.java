@@ -81,13 +81,13 @@ final class Pgctl {
       Files.writeString(
           file,
           """
-      apiVersion: v1
-      kind: Config
-      current-context: isolated
-      contexts: [{name: isolated, context: {cluster: isolated, user: nobody}}]
-      clusters: [{name: isolated, cluster: {server: "https://127.0.0.1:%d"}}]
-      users: [{name: nobody, user: {token: none}}]
-      """
+          apiVersion: v1
+          kind: Config
+          current-context: isolated
+          contexts: [{name: isolated, context: {cluster: isolated, user: nobody}}]
+          clusters: [{name: isolated, cluster: {server: "https://127.0.0.1:%d"}}]
+          users: [{name: nobody, user: {token: none}}]
+          """
               .formatted(deadEnd.getLocalPort()),
           StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {

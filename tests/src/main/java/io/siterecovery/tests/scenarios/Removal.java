@@ -62,12 +62,11 @@ final class Removal {
           } catch (Failure e) {
             now.put("the suite's VMs", e.sentence());
           }
-          now.forEach(
-              (name, why) -> {
-                if (!why.equals(left.get(name))) {
-                  session.log("  removal of %s waits: %s".formatted(name, why));
-                }
-              });
+          now.forEach((name, why) -> {
+            if (!why.equals(left.get(name))) {
+              session.log("  removal of %s waits: %s".formatted(name, why));
+            }
+          });
           left.clear();
           left.putAll(now);
           return left.isEmpty();
@@ -200,13 +199,12 @@ final class Removal {
         .forEach(this::reclaim);
     return delete(site, ResourceKind.PERSISTENT_VOLUME_CLAIM, isOurs).stream()
         .findFirst()
-        .or(
-            () ->
-                volumes.stream()
-                    .filter(v -> v.site() == site && v.vm().equals(name))
-                    .filter(v -> has(site, ResourceKind.PERSISTENT_VOLUME, v.name()))
-                    .map(volume -> "PersistentVolume " + volume.name())
-                    .findFirst());
+        .or(() ->
+            volumes.stream()
+                .filter(v -> v.site() == site && v.vm().equals(name))
+                .filter(v -> has(site, ResourceKind.PERSISTENT_VOLUME, v.name()))
+                .map(volume -> "PersistentVolume " + volume.name())
+                .findFirst());
   }
 
   private Optional<String> deleteSecret(Site site, String name) {

@@ -41,13 +41,12 @@ record Replicas(
     Map<Layout, String> found = new LinkedHashMap<>();
     for (Layout layout : layouts) {
       List<String> faults = new ArrayList<>();
-      statuses.forEach(
-          (node, status) -> {
-            if (!status.isArray()) {
-              faults.add(node + " does not answer");
-            }
-            of(layout, status).flatMap(Replicas::faults).forEach(fault -> faults.add(node + fault));
-          });
+      statuses.forEach((node, status) -> {
+        if (!status.isArray()) {
+          faults.add(node + " does not answer");
+        }
+        of(layout, status).flatMap(Replicas::faults).forEach(fault -> faults.add(node + fault));
+      });
       for (String resource : resources.apply(layout)) {
         if (statuses.values().stream().flatMap(s -> of(resource, s)).findAny().isEmpty()) {
           faults.add("no node has the resource " + resource);
@@ -123,18 +122,16 @@ record Replicas(
             .path("connections")
             .valueStream()
             .filter(link -> !link.path("name").asText().equals(UNREACHABLE_NODE))
-            .filter(
-                link ->
-                    diskless
-                        ? !link.path("connection-state").asText().equals("Connected")
-                        : !replication(link).equals("Established"))
-            .map(
-                link ->
-                    " to %s is %s/%s"
-                        .formatted(
-                            link.path("name").asText(),
-                            link.path("connection-state").asText(),
-                            replication(link)));
+            .filter(link ->
+                diskless
+                    ? !link.path("connection-state").asText().equals("Connected")
+                    : !replication(link).equals("Established"))
+            .map(link ->
+                " to %s is %s/%s"
+                    .formatted(
+                        link.path("name").asText(),
+                        link.path("connection-state").asText(),
+                        replication(link)));
     return Stream.concat(disk, links);
   }
 

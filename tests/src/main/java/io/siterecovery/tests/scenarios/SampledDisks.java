@@ -68,9 +68,8 @@ final class SampledDisks implements Disks, AutoCloseable {
       if (Stream.of(Site.values()).allMatch(site -> now.of(layout, site).open())) {
         Sample first = openTwiceSince.computeIfAbsent(layout, _ -> now);
         if (Stream.of(Site.values())
-            .allMatch(
-                site ->
-                    now.of(layout, site).acknowledged() > first.of(layout, site).acknowledged())) {
+            .allMatch(site ->
+                now.of(layout, site).acknowledged() > first.of(layout, site).acknowledged())) {
           writtenTwice.add(layout);
         }
       } else {

@@ -99,9 +99,8 @@ record Sequence(List<Step> steps) {
         case Orders orders ->
             orders
                 .orders()
-                .forEach(
-                    (layout, order) ->
-                        request(trial, layout, order, requireNonNull(sites.get(layout))));
+                .forEach((layout, order) ->
+                    request(trial, layout, order, requireNonNull(sites.get(layout))));
       }
       trial.bed().session().last(step.pause());
     }

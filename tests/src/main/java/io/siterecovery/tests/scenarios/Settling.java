@@ -39,10 +39,9 @@ final class Settling {
     Function<Layout, JsonNode> primary = bed.groups().at(Site.PRIMARY);
     Function<Layout, JsonNode> dr = bed.groups().at(Site.DR);
     Map<Layout, String> obstacles =
-        trial.each(
-            l ->
-                Optional.ofNullable(running.get(l))
-                    .or(() -> unsettled(l, primary.apply(l), dr.apply(l))));
+        trial.each(l ->
+            Optional.ofNullable(running.get(l))
+                .or(() -> unsettled(l, primary.apply(l), dr.apply(l))));
     return obstacles.isEmpty()
         ? bed.replicas().map(this::unreplicated).orElse(obstacles)
         : obstacles;

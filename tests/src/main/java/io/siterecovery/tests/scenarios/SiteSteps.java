@@ -136,12 +136,10 @@ final class SiteSteps {
     }
     failBack();
     if (bed.disks().isExact()) {
-      shown.forEach(
-          (layout, divergence) -> {
-            long excess = divergence.path("bytes").asLong() - bed.disks().lost(layout);
-            trial.expect(
-                layout, excess == 0, "%d bytes more were shown than lost".formatted(excess));
-          });
+      shown.forEach((layout, divergence) -> {
+        long excess = divergence.path("bytes").asLong() - bed.disks().lost(layout);
+        trial.expect(layout, excess == 0, "%d bytes more were shown than lost".formatted(excess));
+      });
     }
   }
 
@@ -195,12 +193,11 @@ final class SiteSteps {
     }
     trial.awaitWrites(Site.PRIMARY, _ -> true);
     trial.until("finished", trial::unfinished);
-    lostBefore.forEach(
-        (layout, before) ->
-            trial.expect(
-                layout,
-                bed.disks().lost(layout) <= before,
-                "writes of the DR site are missing after the failback"));
+    lostBefore.forEach((layout, before) ->
+        trial.expect(
+            layout,
+            bed.disks().lost(layout) <= before,
+            "writes of the DR site are missing after the failback"));
   }
 
   /** The groups say beforehand what the loss of either site would mean. */
@@ -241,17 +238,15 @@ final class SiteSteps {
         () -> groupsAt(Site.PRIMARY, g -> !Groups.isTrue(g, "ReplicationHealthy")));
     // A report can also be missing for another reason, and a command may have cut nothing.
     bed.replicas()
-        .ifPresent(
-            replicas ->
-                trial.until(
-                    "disconnected",
-                    () -> {
-                      Map<Layout, String> down = replicas.unreplicated(bed.layouts());
-                      return trial.each(
-                          layout ->
-                              Optional.of("DRBD is still connected")
-                                  .filter(_ -> !down.containsKey(layout)));
-                    }));
+        .ifPresent(replicas ->
+            trial.until(
+                "disconnected",
+                () -> {
+                  Map<Layout, String> down = replicas.unreplicated(bed.layouts());
+                  return trial.each(layout ->
+                      Optional.of("DRBD is still connected")
+                          .filter(_ -> !down.containsKey(layout)));
+                }));
     trial.until(
         "writing or frozen as forecast",
         () -> {
@@ -270,9 +265,8 @@ final class SiteSteps {
 
   private Map<Layout, String> groupsAt(Site site, Predicate<JsonNode> wanted) {
     Function<Layout, JsonNode> groups = bed.groups().at(site);
-    return trial.each(
-        layout ->
-            Optional.of(groups.apply(layout)).filter(wanted.negate()).map(SiteSteps::readiness));
+    return trial.each(layout ->
+        Optional.of(groups.apply(layout)).filter(wanted.negate()).map(SiteSteps::readiness));
   }
 
   private static String readiness(JsonNode group) {

@@ -215,12 +215,11 @@ final class Trial {
         () -> {
           session.endIfInterrupted();
           Map<Layout, String> now = reachable(obstacles);
-          now.forEach(
-              (layout, why) -> {
-                if (!why.equals(last.get(layout))) {
-                  log("  %s waits: %s".formatted(layout.label(), why.replace('\n', ' ')));
-                }
-              });
+          now.forEach((layout, why) -> {
+            if (!why.equals(last.get(layout))) {
+              log("  %s waits: %s".formatted(layout.label(), why.replace('\n', ' ')));
+            }
+          });
           last.clear();
           last.putAll(now);
           return last.isEmpty();
@@ -266,12 +265,11 @@ final class Trial {
                     Groups.condition(failover, "SafetyOverridden").path("message").asText()));
       }
     }
-    return each(
-        layout ->
-            failovers(layout).stream()
-                .filter(failover -> !Groups.hasEnded(failover))
-                .map(f -> Clusters.name(f) + ": " + f.at("/status/message").asText())
-                .findFirst());
+    return each(layout ->
+        failovers(layout).stream()
+            .filter(failover -> !Groups.hasEnded(failover))
+            .map(f -> Clusters.name(f) + ": " + f.at("/status/message").asText())
+            .findFirst());
   }
 
   /** The only site at which a layout's device is open. */

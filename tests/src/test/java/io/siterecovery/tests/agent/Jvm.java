@@ -38,14 +38,13 @@ public final class Jvm {
   static void drain(BufferedReader out) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                out.lines().forEach(line -> {});
-              } catch (UncheckedIOException e) {
-                // It was killed.
-              }
-            });
+        .start(() -> {
+          try {
+            out.lines().forEach(line -> {});
+          } catch (UncheckedIOException e) {
+            // It was killed.
+          }
+        });
   }
 
   private Jvm() {}

@@ -78,10 +78,9 @@ final class SiteReader implements AutoCloseable {
         node,
         routed.state(),
         view.heartbeat(CLUSTER, node)
-            .<Heartbeat>map(
-                heartbeat ->
-                    new Heartbeat.Received(
-                        heartbeat.incarnation(), heartbeat.appendedAt(), heartbeat.complete()))
+            .<Heartbeat>map(heartbeat ->
+                new Heartbeat.Received(
+                    heartbeat.incarnation(), heartbeat.appendedAt(), heartbeat.complete()))
             .orElse(new Heartbeat.Missing()),
         view.acknowledgedOffset(CLUSTER, node));
   }

@@ -19,14 +19,13 @@ final class SlowLink implements AutoCloseable {
     server =
         vertx
             .createNetServer()
-            .connectHandler(
-                near -> {
-                  near.pause();
-                  client
-                      .connect(target.getPort(), target.getHost())
-                      .onSuccess(far -> relay(near, far, delay))
-                      .onFailure(_ -> near.close());
-                })
+            .connectHandler(near -> {
+              near.pause();
+              client
+                  .connect(target.getPort(), target.getHost())
+                  .onSuccess(far -> relay(near, far, delay))
+                  .onFailure(_ -> near.close());
+            })
             .listen(0, "127.0.0.1")
             .await();
   }

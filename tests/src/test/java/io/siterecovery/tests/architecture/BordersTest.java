@@ -239,9 +239,8 @@ class BordersTest {
                 .flatMap(type -> type.getConstructorCallsToSelf().stream())
                 .filter(call -> !call.getOriginOwner().equals(call.getTargetOwner()))
                 .map(call -> call.getOriginOwner().getName()))
-        .allMatch(
-            name ->
-                name.matches(
-                    "io\\.siterecovery\\.(model\\.\\w+Builder|(sandbox|simulator|tests)\\..*)"));
+        .allMatch(name ->
+            name.matches(
+                "io\\.siterecovery\\.(model\\.\\w+Builder|(sandbox|simulator|tests)\\..*)"));
   }
 }

@@ -70,12 +70,11 @@ final class DeleteCalls {
   private static Stream<Call> deletingAccesses(JavaClass type) {
     return type.getAccessesFromSelf().stream()
         .filter(DeleteCalls::deletes)
-        .map(
-            access ->
-                new Call(
-                    topLevel(type),
-                    access.getOrigin().getName(),
-                    access.getTargetOwner().getSimpleName()));
+        .map(access ->
+            new Call(
+                topLevel(type),
+                access.getOrigin().getName(),
+                access.getTargetOwner().getSimpleName()));
   }
 
   private static boolean deletes(JavaAccess<?> access) {
@@ -109,10 +108,9 @@ final class DeleteCalls {
   private static boolean namesDelete(MethodModel method) {
     return method.code().stream()
         .flatMap(code -> code.elementStream())
-        .anyMatch(
-            element ->
-                element instanceof ConstantInstruction constant
-                    && "DELETE".equals(constant.constantValue()));
+        .anyMatch(element ->
+            element instanceof ConstantInstruction constant
+                && "DELETE".equals(constant.constantValue()));
   }
 
   /** A lambda counts as the method that contains it. */

@@ -57,11 +57,10 @@ class TiersTest {
     assertThat(methods)
         .as(risk)
         .isNotEmpty()
-        .allSatisfy(
-            method ->
-                assertThat(Stream.concat(tags(type).stream(), tags(method).stream()))
-                    .contains("critical")
-                    .doesNotContain("campaign"));
+        .allSatisfy(method ->
+            assertThat(Stream.concat(tags(type).stream(), tags(method).stream()))
+                .contains("critical")
+                .doesNotContain("campaign"));
   }
 
   @Test

@@ -29,13 +29,12 @@ record AuditLog(Path file) {
 
   Set<String> refusals() {
     return requests().stream()
-        .filter(
-            request ->
-                request
-                    .path("annotations")
-                    .path("authorization.k8s.io/decision")
-                    .asText()
-                    .equals("forbid"))
+        .filter(request ->
+            request
+                .path("annotations")
+                .path("authorization.k8s.io/decision")
+                .asText()
+                .equals("forbid"))
         .map(request -> request.at("/responseStatus/message").asText())
         .collect(Collectors.toSet());
   }

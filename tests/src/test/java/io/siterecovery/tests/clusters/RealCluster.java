@@ -145,14 +145,13 @@ public final class RealCluster implements TestCluster {
   private void startEtcd() {
     processes.add(launch("etcd", etcd.serve(data)));
     starting("etcd")
-        .until(
-            () -> {
-              long revision;
-              do {
-                revision = etcd.nextRevision();
-              } while (revision < leastRevision);
-              return true;
-            });
+        .until(() -> {
+          long revision;
+          do {
+            revision = etcd.nextRevision();
+          } while (revision < leastRevision);
+          return true;
+        });
   }
 
   private void startApiServer() {

@@ -66,9 +66,8 @@ class RealKubernetesIT {
             .start());
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                !quickstart.getFirst().isAlive() || Files.readString(log).contains("Ctrl-C stops"));
+        .until(() ->
+            !quickstart.getFirst().isAlive() || Files.readString(log).contains("Ctrl-C stops"));
     assertThat(Files.readString(log)).contains("failover completed", "Ctrl-C stops");
   }
 
@@ -155,12 +154,13 @@ class RealKubernetesIT {
 
   private static String request(String kind, String user, String spec) {
     return """
-        create -n dr-prod -f - <<EOF
-        apiVersion: siterecovery.trilio.io/v1alpha1
-        kind: %s
-        metadata: {name: shop-1, annotations: {siterecovery.trilio.io/ordered-by: %s}}
-        spec: {%s}
-        EOF"""
+    create -n dr-prod -f - <<EOF
+    apiVersion: siterecovery.trilio.io/v1alpha1
+    kind: %s
+    metadata: {name: shop-1, annotations: {siterecovery.trilio.io/ordered-by: %s}}
+    spec: {%s}
+    EOF\
+    """
         .formatted(kind, user, spec);
   }
 
@@ -174,7 +174,8 @@ class RealKubernetesIT {
         kind: Failover
         metadata: {name: %s}
         spec: {protectionGroup: web-tier, targetCluster: %s}
-        EOF"""
+        EOF\
+        """
             .formatted(name, target));
     String get = "get failover %s -o jsonpath='{.status.state}: {.status.message}'".formatted(name);
     assertThat(patiently().until(() -> kubectl("primary", get), ended -> !ended.startsWith(":")))

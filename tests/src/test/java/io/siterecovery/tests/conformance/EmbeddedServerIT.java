@@ -90,22 +90,19 @@ class EmbeddedServerIT {
     t.api().delete(maps + "/one");
     t.api().delete(maps + "/three?propagationPolicy=Orphan");
     eventually(() -> assertThat(t.api().get(maps + "/of-one").code()).isEqualTo(404));
-    eventually(
-        () ->
-            assertThat(
-                    t.api()
-                        .get(maps + "/of-both")
-                        .json()
-                        .at("/metadata/ownerReferences")
-                        .findValuesAsText("name"))
-                .containsExactly("two"));
+    eventually(() ->
+        assertThat(
+                t.api()
+                    .get(maps + "/of-both")
+                    .json()
+                    .at("/metadata/ownerReferences")
+                    .findValuesAsText("name"))
+            .containsExactly("two"));
     t.api().delete(maps + "/two");
     eventually(() -> assertThat(t.api().get(maps + "/of-both").code()).isEqualTo(404));
-    eventually(
-        () ->
-            assertThat(
-                    t.api().get(maps + "/of-three").json().path("metadata").has("ownerReferences"))
-                .isFalse());
+    eventually(() ->
+        assertThat(t.api().get(maps + "/of-three").json().path("metadata").has("ownerReferences"))
+            .isFalse());
   }
 
   @Test
@@ -201,14 +198,13 @@ class EmbeddedServerIT {
     try (WatchReader watch = new WatchReader(t.api(), maps + "?watch=true")) {
       faults.blackHole(true);
       CompletableFuture<Integer> write =
-          CompletableFuture.supplyAsync(
-              () -> {
-                try {
-                  return t.api().post(maps, map("a", "")).code();
-                } catch (Exception e) {
-                  throw new IllegalStateException(e);
-                }
-              });
+          CompletableFuture.supplyAsync(() -> {
+            try {
+              return t.api().post(maps, map("a", "")).code();
+            } catch (Exception e) {
+              throw new IllegalStateException(e);
+            }
+          });
       assertThatThrownBy(() -> write.get(500, TimeUnit.MILLISECONDS))
           .isInstanceOf(java.util.concurrent.TimeoutException.class);
       assertThat(watch.summary()).isEmpty();
@@ -227,10 +223,9 @@ class EmbeddedServerIT {
     eventually(() -> assertThat(embedded.server().openWatches()).isPositive());
     embedded.server().faults().blackHole(true);
     CompletableFuture<Void> write =
-        CompletableFuture.runAsync(
-            () ->
-                assertThatThrownBy(() -> doomed.post(maps, map("a", "")))
-                    .isInstanceOf(IOException.class));
+        CompletableFuture.runAsync(() ->
+            assertThatThrownBy(() -> doomed.post(maps, map("a", "")))
+                .isInstanceOf(IOException.class));
     assertThatThrownBy(() -> write.get(300, TimeUnit.MILLISECONDS))
         .isInstanceOf(java.util.concurrent.TimeoutException.class);
     doomed.close();
@@ -240,12 +235,11 @@ class EmbeddedServerIT {
 
     embedded.server().faults().blackHole(false);
     String wanted = "create configmaps " + t.named("hurried") + "/";
-    eventually(
-        () ->
-            assertThat(embedded.server().writeRequests().entries())
-                .filteredOn(entry -> entry.what().startsWith(wanted))
-                .extracting(WriteRequests.Entry::user)
-                .containsExactly("admin"));
+    eventually(() ->
+        assertThat(embedded.server().writeRequests().entries())
+            .filteredOn(entry -> entry.what().startsWith(wanted))
+            .extracting(WriteRequests.Entry::user)
+            .containsExactly("admin"));
   }
 
   private static int items(String path) throws Exception {

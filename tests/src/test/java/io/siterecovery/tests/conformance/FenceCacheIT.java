@@ -64,10 +64,11 @@ class FenceCacheIT {
         api.post(
             "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
             """
-        {"metadata": {"name": "virtualmachines.kubevirt.io"}, "spec": {"group": "kubevirt.io", "scope": "Namespaced",
-         "names": {"kind": "VirtualMachine", "plural": "virtualmachines"},
-         "versions": [{"name": "v1", "served": true, "storage": true,
-          "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}"""));
+            {"metadata": {"name": "virtualmachines.kubevirt.io"}, "spec": {"group": "kubevirt.io", "scope": "Namespaced",
+             "names": {"kind": "VirtualMachine", "plural": "virtualmachines"},
+             "versions": [{"name": "v1", "served": true, "storage": true,
+              "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}\
+            """));
     List<PolicyObject> deployment = FencePolicy.of("prod", List.of(), "admin");
     install(api, deployment);
     install(api, ParameterCache.objects());

@@ -69,17 +69,16 @@ class MalformedRequestsIT {
       for (int client = 0; client < CLIENTS; client++) {
         Random random = new Random(SEED + client);
         failures.add(
-            pool.submit(
-                () -> {
-                  for (int i = 0; i < REQUESTS / CLIENTS; i++) {
-                    Wrong wrong = wrong(random, t, maps, widgets);
-                    String fault = fault(t, wrong);
-                    if (!fault.isEmpty()) {
-                      return fault;
-                    }
-                  }
-                  return "";
-                }));
+            pool.submit(() -> {
+              for (int i = 0; i < REQUESTS / CLIENTS; i++) {
+                Wrong wrong = wrong(random, t, maps, widgets);
+                String fault = fault(t, wrong);
+                if (!fault.isEmpty()) {
+                  return fault;
+                }
+              }
+              return "";
+            }));
       }
       for (Future<String> failure : failures) {
         assertThat(failure.get()).isEmpty();

@@ -119,22 +119,20 @@ record StartGuardRows(Target target, String namespace) {
   }
 
   private void isDenied(String vm, String why) {
-    eventually(
-        () -> {
-          for (RawApi.Answer response : starts(vm)) {
-            assertThat(response.code()).as("%s: %s", vm, response.text()).isEqualTo(403);
-            assertThat(response.text()).contains(why);
-          }
-        });
+    eventually(() -> {
+      for (RawApi.Answer response : starts(vm)) {
+        assertThat(response.code()).as("%s: %s", vm, response.text()).isEqualTo(403);
+        assertThat(response.text()).contains(why);
+      }
+    });
   }
 
   private void isAllowed(String vm) {
-    eventually(
-        () -> {
-          for (RawApi.Answer response : starts(vm)) {
-            assertThat(response.code()).as("%s: %s", vm, response.text()).isIn(200, 201);
-          }
-        });
+    eventually(() -> {
+      for (RawApi.Answer response : starts(vm)) {
+        assertThat(response.code()).as("%s: %s", vm, response.text()).isIn(200, 201);
+      }
+    });
   }
 
   /** Dry runs of both writes, for the node that has not booted. */
@@ -148,12 +146,14 @@ record StartGuardRows(Target target, String namespace) {
             .asText();
     String binding =
         """
-        {"apiVersion":"v1","kind":"Binding","metadata":{"name":"%s"},"target":{"name":"%s-b"}}"""
+        {"apiVersion":"v1","kind":"Binding","metadata":{"name":"%s"},"target":{"name":"%s-b"}}\
+        """
             .formatted(pod, namespace);
     String scheduled =
         """
         {"metadata":{"labels":{"kubevirt.io/nodeName":"%1$s-b"}},
-         "status":{"phase":"Scheduled","nodeName":"%1$s-b"}}"""
+         "status":{"phase":"Scheduled","nodeName":"%1$s-b"}}\
+        """
             .formatted(namespace);
     return List.of(
         target.api().post(pods() + "/" + pod + "/binding?dryRun=All", binding),
@@ -165,13 +165,15 @@ record StartGuardRows(Target target, String namespace) {
         pods(),
         """
         {"metadata":{"generateName":"virt-launcher-%1$s-","labels":{"vm":"%1$s"}},
-         "spec":{"containers":[{"name":"a","image":"b"}]}}"""
+         "spec":{"containers":[{"name":"a","image":"b"}]}}\
+        """
             .formatted(vm));
     target.create(
         vmis(),
         """
         {"apiVersion":"kubevirt.%s/v1","kind":"VirtualMachineInstance",
-         "metadata":{"name":"%s"},"spec":{},"status":{"phase":"Scheduling"}}"""
+         "metadata":{"name":"%s"},"spec":{},"status":{"phase":"Scheduling"}}\
+        """
             .formatted(target.group(), vm));
   }
 

@@ -42,10 +42,9 @@ record StartupTaintPolicy(Target target, String vmis) {
     taint(
         returned,
         "[{\"key\":\"%s\",\"effect\":\"NoSchedule\"}]".formatted(ApiGroups.NODE_NOT_READY));
-    eventually(
-        () ->
-            assertThat(boot("web?dryRun=All", returned).text())
-                .contains("kubectl describe node " + returned));
+    eventually(() ->
+        assertThat(boot("web?dryRun=All", returned).text())
+            .contains("kubectl describe node " + returned));
     assertThat(boot("db", returned).code()).isEqualTo(403);
     assertThat(boot("db", other).code()).isEqualTo(200);
     assertThat(boot("tolerant", returned).code()).isEqualTo(200);

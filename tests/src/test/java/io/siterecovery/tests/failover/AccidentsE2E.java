@@ -32,12 +32,9 @@ class AccidentsE2E {
 
   @RegisterExtension
   static final SharedWorld<FailoverWorld> WORLD =
-      Worlds.ofClass(
-          () ->
-              new FailoverWorld(
-                  (folder, home, stop, boot) ->
-                      EmbeddedWorld.withLayouts(
-                          folder, home, stop, boot, Map.of("spare", LAYOUT))));
+      Worlds.ofClass(() ->
+          new FailoverWorld((folder, home, stop, boot) ->
+              EmbeddedWorld.withLayouts(folder, home, stop, boot, Map.of("spare", LAYOUT))));
 
   private final FailoverWorld in;
 
@@ -349,10 +346,9 @@ class AccidentsE2E {
             "-o",
             "jsonpath={range .items[*]}{.metadata.name} {.metadata.annotations}{'\\n'}{end}")
         .lines()
-        .anyMatch(
-            pod ->
-                pod.startsWith("virt-launcher-" + vm + "-")
-                    && pod.contains("drbd.linbit.com/ignore-fail-over"));
+        .anyMatch(pod ->
+            pod.startsWith("virt-launcher-" + vm + "-")
+                && pod.contains("drbd.linbit.com/ignore-fail-over"));
   }
 
   /** The group is named after its first VM. */

@@ -159,12 +159,11 @@ class AfterRestoreE2E {
     Process restore = pgctl.start(command);
     in.world
         .linstor()
-        .setListener(
-            (stage, call) -> {
-              if (stage == Stage.DONE && call.contains("snapshot-restore-resource")) {
-                restore.destroyForcibly().onExit().join();
-              }
-            });
+        .setListener((stage, call) -> {
+          if (stage == Stage.DONE && call.contains("snapshot-restore-resource")) {
+            restore.destroyForcibly().onExit().join();
+          }
+        });
     assertThat(restore.waitFor()).isEqualTo(137);
     in.world.linstor().setListener((_, _) -> {});
   }
@@ -184,11 +183,10 @@ class AfterRestoreE2E {
     Pattern.compile("on (cluster\\d): (.*?)(; then |$)")
         .matcher(advice)
         .results()
-        .forEach(
-            step ->
-                shell(
-                    "export KUBECONFIG=%s; %s"
-                        .formatted(in.world.kubeconfig(step.group(1)), step.group(2))));
+        .forEach(step ->
+            shell(
+                "export KUBECONFIG=%s; %s"
+                    .formatted(in.world.kubeconfig(step.group(1)), step.group(2))));
   }
 
   private void shell(String line) {

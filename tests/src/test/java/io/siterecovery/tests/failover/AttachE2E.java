@@ -200,16 +200,16 @@ class AttachE2E {
     for (String vm : vms) {
       in.primary.apply(
           """
-      apiVersion: kubevirt.io/v1
-      kind: VirtualMachine
-      metadata: {name: %s, namespace: default}
-      spec:
-        runStrategy: Always
-        template:
+          apiVersion: kubevirt.io/v1
+          kind: VirtualMachine
+          metadata: {name: %s, namespace: default}
           spec:
-            domain: {devices: {disks: [{name: root, disk: {}, shareable: true}]}}
-            volumes: [{name: root, persistentVolumeClaim: {claimName: %s}}]
-      """
+            runStrategy: Always
+            template:
+              spec:
+                domain: {devices: {disks: [{name: root, disk: {}, shareable: true}]}}
+                volumes: [{name: root, persistentVolumeClaim: {claimName: %s}}]
+          """
               .formatted(vm, name));
     }
   }
@@ -277,10 +277,9 @@ class AttachE2E {
     String messages = "jsonpath={.items[?(@.involvedObject.name=='%s')].message}".formatted(vm);
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.primary.ok("get", "events", "-n", NAMESPACE, "-o", messages))
-                    .contains(why));
+        .untilAsserted(() ->
+            assertThat(in.primary.ok("get", "events", "-n", NAMESPACE, "-o", messages))
+                .contains(why));
   }
 
   private void waits(String failover, String why) {
@@ -302,18 +301,18 @@ class AttachE2E {
     site.ok("delete", "pod", CONTROLLER, "-n", PIRAEUS, "--force");
     site.apply(
         """
-      apiVersion: v1
-      kind: Pod
-      metadata:
-        name: linstor-csi-controller
-        namespace: piraeus-datastore
-        labels: {app.kubernetes.io/component: linstor-csi-controller}
-      spec:
-        containers:
-          - name: linstor-csi
-            image: quay.io/piraeusdatastore/piraeus-csi:v1.12.0
-            args: [--csi-endpoint=unix:///csi/csi.sock, %s]
-      """
+        apiVersion: v1
+        kind: Pod
+        metadata:
+          name: linstor-csi-controller
+          namespace: piraeus-datastore
+          labels: {app.kubernetes.io/component: linstor-csi-controller}
+        spec:
+          containers:
+            - name: linstor-csi
+              image: quay.io/piraeusdatastore/piraeus-csi:v1.12.0
+              args: [--csi-endpoint=unix:///csi/csi.sock, %s]
+        """
             .formatted(flag));
     setReady(site, CONTROLLER, true);
   }

@@ -172,11 +172,11 @@ class ConsistencyGroupE2E {
 
   private static String member(String name) {
     return """
-        apiVersion: v1
-        kind: PersistentVolumeClaim
-        metadata: {name: %s, namespace: production, labels: {linstor.csi.linbit.com/consistency-group: db}}
-        spec: {storageClassName: two-sites, accessModes: [ReadWriteOnce], volumeMode: Block, resources: {requests: {storage: 1Gi}}}
-        """
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: {name: %s, namespace: production, labels: {linstor.csi.linbit.com/consistency-group: db}}
+    spec: {storageClassName: two-sites, accessModes: [ReadWriteOnce], volumeMode: Block, resources: {requests: {storage: 1Gi}}}
+    """
         .formatted(name);
   }
 }

@@ -38,9 +38,8 @@ class DataLossE2E {
   @Test
   void writes_that_were_lost_before_drbd_noticed_are_never_reported_as_none() {
     try (var in =
-        new FailoverWorld(
-            (folder, home, stop, boot) ->
-                EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
+        new FailoverWorld((folder, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
       var drbd = in.world.drbd();
       drbd.behave(DrbdBehavior.RECORDED.withPeerTimeout(Duration.ofHours(1)));
       var pgctl = new PgctlPrompt(in.world);
@@ -56,11 +55,10 @@ class DataLossE2E {
         FailoverWorld.healthy(site, NAMESPACE, ASYNC);
       }
       eventually(() -> assertThat(forecast(in.primary, ASYNC)).startsWith("Unattended"));
-      eventually(
-          () ->
-              assertThat(forecast(in.primary, FORCED))
-                  .startsWith("ConfirmationNeeded")
-                  .contains("run the VM on a node that has a replica"));
+      eventually(() ->
+          assertThat(forecast(in.primary, FORCED))
+              .startsWith("ConfirmationNeeded")
+              .contains("run the VM on a node that has a replica"));
       assertThat(pgctl.type("failover forced -n production --emergency --dry-run").text())
           .contains("production/forced needs confirmation if cluster1 is lost");
 
@@ -71,9 +69,8 @@ class DataLossE2E {
       drbd.healLinks(PRIMARY_NODES, OTHER_NODES);
       drbd.admin().expireTimeouts();
 
-      eventually(
-          () ->
-              assertThat(forecast(in.dr, ASYNC)).startsWith("Unattended: cluster1 is unreachable"));
+      eventually(() ->
+          assertThat(forecast(in.dr, ASYNC)).startsWith("Unattended: cluster1 is unreachable"));
       // The API server is missed before the reports of the cut link arrive.
       String since =
           await()
@@ -114,11 +111,10 @@ class DataLossE2E {
           .containsPattern(condition);
 
       in.world.powerOn("cluster1");
-      eventually(
-          () ->
-              assertThat(outcome(in.dr, "lost"))
-                  .startsWith("Moved: ")
-                  .contains("Data loss: none (measured after the site returned)"));
+      eventually(() ->
+          assertThat(outcome(in.dr, "lost"))
+              .startsWith("Moved: ")
+              .contains("Data loss: none (measured after the site returned)"));
       assertThat(in.world.drbd().writes().lost()).isEmpty();
     }
   }
@@ -126,9 +122,8 @@ class DataLossE2E {
   @Test
   void a_user_can_accept_marked_blocks_and_evacuate_a_running_site() {
     try (var in =
-        new FailoverWorld(
-            (folder, home, stop, boot) ->
-                EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
+        new FailoverWorld((folder, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
       var drbd = in.world.drbd();
       drbd.behave(DrbdBehavior.RECORDED.withPeerTimeout(Duration.ofHours(1)));
       in.world.setDrbdActions("prod", "Manual");
@@ -143,16 +138,13 @@ class DataLossE2E {
           .until(
               () -> drbd.writes().of(NAMESPACE + "/" + ASYNC) > written + WRITES_TO_FILL_A_BLOCK);
       drbd.admin().expireTimeouts();
-      eventually(
-          () ->
-              assertThat(in.primary.field("pg", ASYNC, NAMESPACE, "{.status.dataAtRisk.bytes}"))
-                  .isNotEqualTo("0"));
+      eventually(() ->
+          assertThat(in.primary.field("pg", ASYNC, NAMESPACE, "{.status.dataAtRisk.bytes}"))
+              .isNotEqualTo("0"));
       drbd.healLinks(PRIMARY_NODES, OTHER_NODES);
-      eventually(
-          () ->
-              assertThat(
-                      in.primary.field("pg", ASYNC, NAMESPACE, "{.status.conditions[*].message}"))
-                  .contains("drbdadm verify"));
+      eventually(() ->
+          assertThat(in.primary.field("pg", ASYNC, NAMESPACE, "{.status.conditions[*].message}"))
+              .contains("drbdadm verify"));
 
       in.dr.apply(FailoverWorld.emergency(NAMESPACE, "evacuate", ASYNC, true));
       FailoverWorld.completes(in.dr, NAMESPACE, "evacuate");

@@ -225,15 +225,11 @@ class DefinitionsE2E {
     in.dr.ok("delete", "pg", "group-6", "-n", NAMESPACE);
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        in.quorum.field(
-                            "groupownership",
-                            NAMESPACE + ".group-6",
-                            "dr-prod",
-                            "{.spec.holder.at}"))
-                    .isEmpty());
+        .untilAsserted(() ->
+            assertThat(
+                    in.quorum.field(
+                        "groupownership", NAMESPACE + ".group-6", "dr-prod", "{.spec.holder.at}"))
+                .isEmpty());
     assertThat(field(in.primary, "cm", "site-recovery-fence", "{.data}")).contains(first, second);
 
     in.primary.ok("delete", "vm", first, "-n", NAMESPACE);
@@ -269,18 +265,16 @@ class DefinitionsE2E {
             + " {.status.conditions[?(@.type==\"ValidationFailed\")].message}{\"\\n\"}{end}";
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.primary.ok("get", "pg", "-n", "staging", "-o", statuses).lines())
-                    .allMatch(line -> line.matches("odd-\\d+ \\d+ True .*(VM|spec).*")));
+        .untilAsserted(() ->
+            assertThat(in.primary.ok("get", "pg", "-n", "staging", "-o", statuses).lines())
+                .allMatch(line -> line.matches("odd-\\d+ \\d+ True .*(VM|spec).*")));
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              String before = in.primary.ok("get", "pg", "-n", "staging", "-o", statuses);
-              FailoverWorld.last(Duration.ofSeconds(2));
-              return in.primary.ok("get", "pg", "-n", "staging", "-o", statuses).equals(before);
-            });
+        .until(() -> {
+          String before = in.primary.ok("get", "pg", "-n", "staging", "-o", statuses);
+          FailoverWorld.last(Duration.ofSeconds(2));
+          return in.primary.ok("get", "pg", "-n", "staging", "-o", statuses).equals(before);
+        });
     assertThat(in.dr.ok("get", "vm,pvc", "-n", "staging", "-o", "name")).isEqualTo(copied);
     in.primary.ok("delete", "pg,vm", "--all", "-n", "staging", "--wait=false");
   }
@@ -291,15 +285,14 @@ class DefinitionsE2E {
     in.primary.apply(group(CANONICAL, NAMESPACE, "odd-changes", vm));
     reported(in.primary, "odd-changes", "Synced", "True Copied");
     OddGroups.changes(vm + "-disk")
-        .forEach(
-            (what, change) -> {
-              change(vm, change.toString());
-              String whole = template(in.primary, vm);
-              assertThat(whole).as(what).contains("\"part\"");
-              await()
-                  .atMost(TIMEOUT)
-                  .untilAsserted(() -> assertThat(template(in.dr, vm)).isEqualTo(whole));
-            });
+        .forEach((what, change) -> {
+          change(vm, change.toString());
+          String whole = template(in.primary, vm);
+          assertThat(whole).as(what).contains("\"part\"");
+          await()
+              .atMost(TIMEOUT)
+              .untilAsserted(() -> assertThat(template(in.dr, vm)).isEqualTo(whole));
+        });
     in.dr.apply(REFUSING);
     String before = template(in.dr, vm);
     change(
@@ -496,11 +489,10 @@ class DefinitionsE2E {
     cluster.ok("delete", kind, name, "-n", NAMESPACE, "--wait=false");
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              String now = field(cluster, kind, name, "{.metadata.uid}");
-              return !now.isEmpty() && !now.equals(before);
-            });
+        .until(() -> {
+          String now = field(cluster, kind, name, "{.metadata.uid}");
+          return !now.isEmpty() && !now.equals(before);
+        });
   }
 
   private void memory(Kubectl cluster, String vm, String size) {

@@ -35,10 +35,8 @@ class DrillE2E {
     try {
       await()
           .atMost(Duration.ofMinutes(5))
-          .until(
-              () ->
-                  !quickstart.isAlive()
-                      || Files.readString(log).contains("Ctrl-C stops everything"));
+          .until(() ->
+              !quickstart.isAlive() || Files.readString(log).contains("Ctrl-C stops everything"));
       assertThat(quickstart.isAlive()).as(Files.readString(log)).isTrue();
 
       String output =

@@ -199,12 +199,11 @@ class EarlierTestFailoverE2E {
     Point night = vm.firstSnapshot();
     List<String> before = linstor.leftovers();
     Set<String> steps = ConcurrentHashMap.newKeySet();
-    linstor.setListener(
-        (stage, call) -> {
-          if (stage == Stage.DONE && !call.startsWith("GET") && steps.add(call)) {
-            ProcessHandle.of(in.world.controlPlanePid()).ifPresent(ProcessHandle::destroyForcibly);
-          }
-        });
+    linstor.setListener((stage, call) -> {
+      if (stage == Stage.DONE && !call.startsWith("GET") && steps.add(call)) {
+        ProcessHandle.of(in.world.controlPlanePid()).ifPresent(ProcessHandle::destroyForcibly);
+      }
+    });
     try {
       in.dr.apply(manifest(NAMESPACE, "orphaned", night.time()));
       awaitRemoval(in.dr);
@@ -225,15 +224,14 @@ class EarlierTestFailoverE2E {
     SnapshottedVm vm = SnapshottedVm.protect(in, "hasty", TWO_SITES);
     String resource = in.primary.field("pvc", "hasty-disk", NAMESPACE, "{.spec.volumeName}");
     vm.snapshot(in.primary, "hasty-night");
-    linstor.setListener(
-        (stage, call) -> {
-          if (stage == Stage.DONE && call.equals("POST resource-definitions")) {
-            in.primary.ok("delete", "vmsnapshot", "hasty-night", "-n", NAMESPACE);
-            await()
-                .atMost(TIMEOUT)
-                .until(() -> !linstor.leftovers().toString().contains(resource + "@"));
-          }
-        });
+    linstor.setListener((stage, call) -> {
+      if (stage == Stage.DONE && call.equals("POST resource-definitions")) {
+        in.primary.ok("delete", "vmsnapshot", "hasty-night", "-n", NAMESPACE);
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> !linstor.leftovers().toString().contains(resource + "@"));
+      }
+    });
     try {
       Kubectl.Answer answer = pgctl.type(command(vm, "--at latest"));
       assertThat(answer.text().replaceAll("\\s+", " "))
@@ -247,14 +245,14 @@ class EarlierTestFailoverE2E {
 
   private static String manifest(String namespace, String group, String at) {
     return """
-        apiVersion: siterecovery.trilio.io/v1alpha1
-        kind: TestFailover
-        metadata: {name: earlier, namespace: %s}
-        spec:
-          protectionGroupRef: {name: %s, namespace: production}
-          at: %s
-          cleanupPolicy: Automatic
-        """
+    apiVersion: siterecovery.trilio.io/v1alpha1
+    kind: TestFailover
+    metadata: {name: earlier, namespace: %s}
+    spec:
+      protectionGroupRef: {name: %s, namespace: production}
+      at: %s
+      cleanupPolicy: Automatic
+    """
         .formatted(namespace, group, at);
   }
 
@@ -309,21 +307,21 @@ class EarlierTestFailoverE2E {
   /** Refuses some VMIs as an exhausted quota does. */
   private static String quota(String names) {
     return """
-        apiVersion: admissionregistration.k8s.io/v1
-        kind: ValidatingAdmissionPolicy
-        metadata: {name: quota}
-        spec:
-          matchConstraints:
-            resourceRules:
-            - {apiGroups: [kubevirt.io], apiVersions: ["*"], operations: [CREATE], resources: [virtualmachineinstances]}
-          validations:
-          - {expression: "!object.metadata.name.matches('^(%s)$')", reason: Forbidden, message: no room}
-        ---
-        apiVersion: admissionregistration.k8s.io/v1
-        kind: ValidatingAdmissionPolicyBinding
-        metadata: {name: quota}
-        spec: {policyName: quota, validationActions: [Deny]}
-        """
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicy
+    metadata: {name: quota}
+    spec:
+      matchConstraints:
+        resourceRules:
+        - {apiGroups: [kubevirt.io], apiVersions: ["*"], operations: [CREATE], resources: [virtualmachineinstances]}
+      validations:
+      - {expression: "!object.metadata.name.matches('^(%s)$')", reason: Forbidden, message: no room}
+    ---
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingAdmissionPolicyBinding
+    metadata: {name: quota}
+    spec: {policyName: quota, validationActions: [Deny]}
+    """
         .formatted(names);
   }
 

@@ -93,27 +93,24 @@ class EmergencyE2E {
       in.world.reach("cluster1");
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () -> {
-                assertThat(phase(in.primary, NAMESPACE, VM)).isEmpty();
-                assertThat(halted(in.primary)).isTrue();
-              });
+          .untilAsserted(() -> {
+            assertThat(phase(in.primary, NAMESPACE, VM)).isEmpty();
+            assertThat(halted(in.primary)).isTrue();
+          });
       assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");
       awaitCondition(in, "SplitBrainSuspected", VM + " on cluster1");
       // One command for each disk, which is there when both of its nodes have reported.
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(condition(in, "Reprotecting"))
-                      .containsPattern("(?s)(connect --discard-my-data.*){2}"));
+          .untilAsserted(() ->
+              assertThat(condition(in, "Reprotecting"))
+                  .containsPattern("(?s)(connect --discard-my-data.*){2}"));
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(status(in, "on-my-word", "{.status.result}: {.status.message}"))
-                      .containsPattern(
-                          "Moved, data loss Lossy: .*Data loss: at most \\d+ .iB: the writes since .*measured after the site returned"));
+          .untilAsserted(() ->
+              assertThat(status(in, "on-my-word", "{.status.result}: {.status.message}"))
+                  .containsPattern(
+                      "Moved, data loss Lossy: .*Data loss: at most \\d+ .iB: the writes since .*measured after the site returned"));
       assertThat(NodeShells.type(in.world.drbd(), condition(in, "Reprotecting"))).isPositive();
       healthy(in.dr, NAMESPACE, GROUP);
       assertThat(in.quorum.ok("describe", "protectionzone", "-n", "dr-prod"))
@@ -203,11 +200,10 @@ class EmergencyE2E {
     await()
         .during(away)
         .atMost(away.plus(TIMEOUT))
-        .untilAsserted(
-            () -> {
-              assertThat(in.world.drbd().doubleUses()).isEmpty();
-              assertThat(phase(in.primary, NAMESPACE, VM)).isNotEqualTo("Running");
-            });
+        .untilAsserted(() -> {
+          assertThat(in.world.drbd().doubleUses()).isEmpty();
+          assertThat(phase(in.primary, NAMESPACE, VM)).isNotEqualTo("Running");
+        });
     assertThat(halted(in.primary)).isFalse();
     in.world.controlPlane().revive();
     await().atMost(TIMEOUT).until(() -> halted(in.primary));
@@ -229,13 +225,12 @@ class EmergencyE2E {
     String[] command = {""};
     await()
         .atMost(TIMEOUT)
-        .until(
-            () -> {
-              Matcher printed =
-                  Pattern.compile("pgctl (failover --all .*)").matcher(pgctl.type("status").text());
-              command[0] = printed.find() ? printed.group(1) : "";
-              return !command[0].isEmpty();
-            });
+        .until(() -> {
+          Matcher printed =
+              Pattern.compile("pgctl (failover --all .*)").matcher(pgctl.type("status").text());
+          command[0] = printed.find() ? printed.group(1) : "";
+          return !command[0].isEmpty();
+        });
     Kubectl.Answer result = pgctl.type(command[0] + " --yes");
     assertThat(result.code()).as(result.text()).isZero();
     assertThat(result.text())
@@ -243,10 +238,9 @@ class EmergencyE2E {
         .contains("Data loss: none");
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(pgctl.type("status").text())
-                    .contains("No groups need to be recovered from it"));
+        .untilAsserted(() ->
+            assertThat(pgctl.type("status").text())
+                .contains("No groups need to be recovered from it"));
   }
 
   /**
@@ -288,10 +282,9 @@ class EmergencyE2E {
   private static void becomes(Kubectl site, String kind, String name, String path, String value) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(site.ok("get", kind, name, "-n", NAMESPACE, "-o", "jsonpath=" + path))
-                    .isEqualTo(value));
+        .untilAsserted(() ->
+            assertThat(site.ok("get", kind, name, "-n", NAMESPACE, "-o", "jsonpath=" + path))
+                .isEqualTo(value));
   }
 
   static void force(FailoverWorld in, String failover) {

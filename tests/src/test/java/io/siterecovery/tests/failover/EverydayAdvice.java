@@ -21,16 +21,15 @@ record EverydayAdvice(EverydayWorld world) {
    */
   Optional<EverydayVm> awaitHealth(List<EverydayVm> all, Set<EverydayVm> repaired) {
     List<EverydayVm> advised = new ArrayList<>();
-    world.soon(
-        () -> {
-          all.stream()
-              .filter(vm -> !repaired.contains(vm) && mustBeProtectedAgain(vm))
-              .forEach(advised::add);
-          if (advised.isEmpty()) {
-            all.forEach(vm -> overwrite(vm, String.join("\n", world.claims.complaints(vm))));
-            all.forEach(world.claims::assertHealthy);
-          }
-        });
+    world.soon(() -> {
+      all.stream()
+          .filter(vm -> !repaired.contains(vm) && mustBeProtectedAgain(vm))
+          .forEach(advised::add);
+      if (advised.isEmpty()) {
+        all.forEach(vm -> overwrite(vm, String.join("\n", world.claims.complaints(vm))));
+        all.forEach(world.claims::assertHealthy);
+      }
+    });
     return advised.stream().findFirst();
   }
 

@@ -31,19 +31,19 @@ record EverydayDisks(EverydayWorld world) {
             .formatted(root, STORAGE.formatted(world.storageClass()));
     String manifest =
         """
-            apiVersion: kubevirt.io/v1
-            kind: VirtualMachine
-            metadata: {name: %s, namespace: %s}
+        apiVersion: kubevirt.io/v1
+        kind: VirtualMachine
+        metadata: {name: %s, namespace: %s}
+        spec:
+          runStrategy: Always
+          dataVolumeTemplates: %s
+          template:
             spec:
-              runStrategy: Always
-              dataVolumeTemplates: %s
-              template:
-                spec:
-                  domain:
-                    resources: {requests: {memory: 128Mi}}
-                    devices: {disks: [{name: root, disk: {bus: virtio}}]}
-                  volumes: [{name: root, %s: %s}}]
-            """
+              domain:
+                resources: {requests: {memory: 128Mi}}
+                devices: {disks: [{name: root, disk: {bus: virtio}}]}
+              volumes: [{name: root, %s: %s}}]
+        """
             .formatted(
                 vm.name,
                 vm.namespace,
@@ -51,11 +51,10 @@ record EverydayDisks(EverydayWorld world) {
                 isTemplate ? "dataVolume: {name" : "persistentVolumeClaim: {claimName",
                 root);
     // The fence of a retired VM of that name stays until its deleted group has released it.
-    world.soon(
-        () ->
-            assertThat(world.at(vm.site).feed(manifest, "apply", "-f", "-").text())
-                .containsAnyOf(" created", " configured", " unchanged")
-                .doesNotContain("Error"));
+    world.soon(() ->
+        assertThat(world.at(vm.site).feed(manifest, "apply", "-f", "-").text())
+            .containsAnyOf(" created", " configured", " unchanged")
+            .doesNotContain("Error"));
     if (style.equals("owned")) {
       patch(
           vm,
@@ -99,10 +98,9 @@ record EverydayDisks(EverydayWorld world) {
           volumes: [{name: disk, persistentVolumeClaim: {claimName: %s}}]
         """
             .formatted(vm.namespace, claim));
-    world.soon(
-        () ->
-            assertThat(site.field("pod", "fill", vm.namespace, "{.status.phase}"))
-                .isEqualTo("Succeeded"));
+    world.soon(() ->
+        assertThat(site.field("pod", "fill", vm.namespace, "{.status.phase}"))
+            .isEqualTo("Succeeded"));
     site.ok("delete", "pod", "fill", "-n", vm.namespace, "--force");
   }
 
@@ -156,15 +154,14 @@ record EverydayDisks(EverydayWorld world) {
         "pvc/" + claim,
         "[{\"op\": \"add\", \"path\": \"/spec/resources/requests/storage\", \"value\": \"%s\"}]"
             .formatted(more));
-    world.soon(
-        () ->
-            assertThat(
-                    world
-                        .truth
-                        .get(vm.site, PVCS, vm.namespace, claim)
-                        .at("/status/capacity/storage")
-                        .asText())
-                .isEqualTo(more));
+    world.soon(() ->
+        assertThat(
+                world
+                    .truth
+                    .get(vm.site, PVCS, vm.namespace, claim)
+                    .at("/status/capacity/storage")
+                    .asText())
+            .isEqualTo(more));
   }
 
   /** The API server refuses to expand a frontend PVC of the DRBD Operator. */
@@ -191,24 +188,21 @@ record EverydayDisks(EverydayWorld world) {
     world.at(site).ok("delete", "vm", vm.name, "-n", vm.namespace, "--wait=false");
     List<String> kinds =
         List.of(VMS, "virtualmachineinstances.kubevirt.io", "datavolumes.cdi.kubevirt.io", PVCS);
-    world.soon(
-        () -> {
-          List<JsonNode> objects =
-              kinds.stream().flatMap(kind -> world.truth.all(site, kind).stream()).toList();
-          List<String> owners =
-              objects.stream().map(one -> one.at("/metadata/uid").asText()).toList();
-          assertThat(owners).doesNotContain(uid);
-          assertThat(objects)
-              .as("what %s, with the UID %s, has owned", vm, uid)
-              .filteredOn(one -> one.at("/metadata/namespace").asText().equals(vm.namespace))
-              .noneMatch(
-                  one -> {
-                    JsonNode owner = one.at("/metadata/ownerReferences/0");
-                    return owner.path("uid").asText().equals(uid)
-                        || (owner.path("kind").asText().equals("DataVolume")
-                            && !owners.contains(owner.path("uid").asText()));
-                  });
-        });
+    world.soon(() -> {
+      List<JsonNode> objects =
+          kinds.stream().flatMap(kind -> world.truth.all(site, kind).stream()).toList();
+      List<String> owners = objects.stream().map(one -> one.at("/metadata/uid").asText()).toList();
+      assertThat(owners).doesNotContain(uid);
+      assertThat(objects)
+          .as("what %s, with the UID %s, has owned", vm, uid)
+          .filteredOn(one -> one.at("/metadata/namespace").asText().equals(vm.namespace))
+          .noneMatch(one -> {
+            JsonNode owner = one.at("/metadata/ownerReferences/0");
+            return owner.path("uid").asText().equals(uid)
+                || (owner.path("kind").asText().equals("DataVolume")
+                    && !owners.contains(owner.path("uid").asText()));
+          });
+    });
   }
 
   private void restart(EverydayVm vm) {

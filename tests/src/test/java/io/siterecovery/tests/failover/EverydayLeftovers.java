@@ -24,10 +24,9 @@ record EverydayLeftovers(EverydayWorld world, String namespace, Collection<Every
   Set<String> volumes() {
     Set<String> used =
         vms.stream()
-            .flatMap(
-                vm ->
-                    world.truth.claims(vm.site, vm).values().stream()
-                        .map(claim -> nameOf(world.truth.volume(vm.site, namespace, claim))))
+            .flatMap(vm ->
+                world.truth.claims(vm.site, vm).values().stream()
+                    .map(claim -> nameOf(world.truth.volume(vm.site, namespace, claim))))
             .collect(Collectors.toSet());
     return SITES.stream()
         .flatMap(site -> world.truth.all(site, PVS).stream())
@@ -40,11 +39,10 @@ record EverydayLeftovers(EverydayWorld world, String namespace, Collection<Every
   /** With LINSTOR, the status must list each of them with commands that free its space. */
   void free() {
     for (String volume : volumes()) {
-      world.soon(
-          () ->
-              assertThat(!volumes().contains(volume) || !advice(volume).isEmpty())
-                  .as("the unused volume %s is gone or listed", volume)
-                  .isTrue());
+      world.soon(() ->
+          assertThat(!volumes().contains(volume) || !advice(volume).isEmpty())
+              .as("the unused volume %s is gone or listed", volume)
+              .isTrue());
       String resource =
           SITES.stream()
               .map(site -> world.truth.get(site, PVS, "", volume).at("/spec/csi/volumeHandle"))
@@ -54,25 +52,20 @@ record EverydayLeftovers(EverydayWorld world, String namespace, Collection<Every
       if (!isBeingReclaimed(volume)) {
         advice(volume).forEach(this::run);
       }
-      world.soon(
-          () -> {
-            assertThat(volumes()).as("the unused volumes").doesNotContain(volume);
-            assertThat(world.in.world.drbd().exists(resource)).as("%s exists", resource).isFalse();
-          });
+      world.soon(() -> {
+        assertThat(volumes()).as("the unused volumes").doesNotContain(volume);
+        assertThat(world.in.world.drbd().exists(resource)).as("%s exists", resource).isFalse();
+      });
     }
   }
 
   private boolean isBeingReclaimed(String name) {
     return SITES.stream()
         .map(site -> world.truth.get(site, PVS, "", name))
-        .allMatch(
-            volume ->
-                volume.isMissingNode()
-                    || (volume.at("/status/phase").asText().equals("Released")
-                        && volume
-                            .at("/spec/persistentVolumeReclaimPolicy")
-                            .asText()
-                            .equals("Delete")));
+        .allMatch(volume ->
+            volume.isMissingNode()
+                || (volume.at("/status/phase").asText().equals("Released")
+                    && volume.at("/spec/persistentVolumeReclaimPolicy").asText().equals("Delete")));
   }
 
   private List<String> advice(String volume) {
@@ -109,10 +102,9 @@ record EverydayLeftovers(EverydayWorld world, String namespace, Collection<Every
   /** Gives up the previous data of a VM that runs on new disks, as the manual says. */
   void discard(EverydayVm vm, String volume) {
     world.soon(() -> assertThat(world.claims.findings(namespace).toString()).contains(volume));
-    world.soon(
-        () ->
-            assertThat(world.truth.get(vm.standby(), PVS, "", volume).at("/status/phase").asText())
-                .isIn("Released", ""));
+    world.soon(() ->
+        assertThat(world.truth.get(vm.standby(), PVS, "", volume).at("/status/phase").asText())
+            .isIn("Released", ""));
     world.at(vm.standby()).ok("delete", "pv", volume, "--ignore-not-found");
     String reclaim = "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Delete\"}}";
     world.at(vm.site).ok("patch", "pv", volume, "-p", reclaim);

@@ -47,13 +47,12 @@ record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams, boolean know
       world.soon(() -> assertThat(advice(node)).contains("ReplicaNodeLost"));
     } else {
       // Each group reports the node on its own, so the first finding may lack some VMs.
-      world.soon(
-          () -> {
-            assertThat(advice(node)).contains("RecoverNode");
-            assertThat(findings(node).mapToInt(one -> one.path("count").asInt()).sum())
-                .as("the number of VMs that are down, which are %s", hosted)
-                .isEqualTo(hosted.size());
-          });
+      world.soon(() -> {
+        assertThat(advice(node)).contains("RecoverNode");
+        assertThat(findings(node).mapToInt(one -> one.path("count").asInt()).sum())
+            .as("the number of VMs that are down, which are %s", hosted)
+            .isEqualTo(hosted.size());
+      });
       world.pgctl("node recover %s --force --accept-loss".formatted(node));
       for (EverydayVm vm : vms().stream().filter(EverydayVm::isProtected).toList()) {
         world.soon(() -> assertThat(world.truth.sitesThatRun(vm)).as("%s runs", vm).hasSize(1));
@@ -65,11 +64,10 @@ record EverydayNodes(EverydayWorld world, List<EverydayTeam> teams, boolean know
     if (world.hasOperator) {
       assertThat(world.attempt("node replace %s --force".formatted(node)).code()).isEqualTo(1);
       world.at(site).ok("delete", "node", node);
-      eachTeam.accept(
-          team ->
-              team.vms().stream()
-                  .filter(affected::contains)
-                  .forEach(vm -> team.protectAgain(vm, () -> {})));
+      eachTeam.accept(team ->
+          team.vms().stream()
+              .filter(affected::contains)
+              .forEach(vm -> team.protectAgain(vm, () -> {})));
     } else {
       world.pgctl("node replace %s --force --accept-loss".formatted(node));
       world.at(site).ok("delete", "node", node);

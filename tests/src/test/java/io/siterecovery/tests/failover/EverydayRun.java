@@ -42,13 +42,12 @@ final class EverydayRun implements AutoCloseable {
     while (left.get() > 0 && !teams.isEmpty()) {
       long round = dice.nextLong();
       played.add(new CopyOnWriteArrayList<>());
-      atOnce(
-          (namespace, team) -> {
-            Random own = new Random(round + 1_000_003L * namespace.hashCode());
-            for (int i = 0; i < STEPS_PER_ROUND && left.getAndDecrement() > 0; i++) {
-              take(team, team.choose(own));
-            }
-          });
+      atOnce((namespace, team) -> {
+        Random own = new Random(round + 1_000_003L * namespace.hashCode());
+        for (int i = 0; i < STEPS_PER_ROUND && left.getAndDecrement() > 0; i++) {
+          take(team, team.choose(own));
+        }
+      });
       List<String> inUse = nodes().inUse();
       if (!inUse.isEmpty() && left.getAndDecrement() > 0) {
         String node = inUse.get(dice.nextInt(inUse.size()));
@@ -68,11 +67,10 @@ final class EverydayRun implements AutoCloseable {
           () -> nodes().replace(first.subject(), work -> atOnce((_, team) -> work.accept(team))));
       atOnce((_, team) -> team.settleAndList());
     } else {
-      atOnce(
-          (namespace, team) ->
-              round.stream()
-                  .filter(step -> step.namespace().equals(namespace))
-                  .forEach(step -> take(team, step)));
+      atOnce((namespace, team) ->
+          round.stream()
+              .filter(step -> step.namespace().equals(namespace))
+              .forEach(step -> take(team, step)));
     }
   }
 
@@ -92,14 +90,10 @@ final class EverydayRun implements AutoCloseable {
 
   private void atOnce(BiConsumer<String, EverydayTeam> work) {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      teams.forEach(
-          (namespace, team) ->
-              threads.execute(
-                  () ->
-                      attempt(
-                          namespace,
-                          () -> teams.remove(namespace),
-                          () -> work.accept(namespace, team))));
+      teams.forEach((namespace, team) ->
+          threads.execute(() ->
+              attempt(
+                  namespace, () -> teams.remove(namespace), () -> work.accept(namespace, team))));
     }
   }
 

@@ -24,10 +24,9 @@ record EverydaySnapshots(EverydayWorld world) {
   void take(EverydayVm vm, String name) {
     Kubectl site = world.at(vm.site);
     // Users name a point by its second, so two of them must not share one.
-    world.soon(
-        () ->
-            assertThat(world.truth.snapshots(vm))
-                .allMatch(one -> one.at().plusSeconds(3).isBefore(Instant.now())));
+    world.soon(() ->
+        assertThat(world.truth.snapshots(vm))
+            .allMatch(one -> one.at().plusSeconds(3).isBefore(Instant.now())));
     site.apply(
         """
         apiVersion: snapshot.kubevirt.io/v1beta1
@@ -36,14 +35,12 @@ record EverydaySnapshots(EverydayWorld world) {
         spec: {source: {apiGroup: kubevirt.io, kind: VirtualMachine, name: %s}}
         """
             .formatted(name, vm.namespace, vm.name));
-    world.soon(
-        () ->
-            assertThat(site.field("vmsnapshot", name, vm.namespace, "{.status.phase}"))
-                .isEqualTo("Succeeded"));
-    world.soon(
-        () ->
-            assertThat(site.field("vm", vm.name, vm.namespace, "{.status.snapshotInProgress}"))
-                .isEmpty());
+    world.soon(() ->
+        assertThat(site.field("vmsnapshot", name, vm.namespace, "{.status.phase}"))
+            .isEqualTo("Succeeded"));
+    world.soon(() ->
+        assertThat(site.field("vm", vm.name, vm.namespace, "{.status.snapshotInProgress}"))
+            .isEmpty());
   }
 
   /** KubeVirt, and so pgctl, would offer them for the next VM of that name. */
@@ -53,11 +50,10 @@ record EverydaySnapshots(EverydayWorld world) {
           .filter(one -> one.at("/metadata/namespace").asText().equals(vm.namespace))
           .filter(one -> one.at("/spec/source/name").asText().equals(vm.name))
           .map(one -> one.at("/metadata/name").asText())
-          .forEach(
-              name ->
-                  world
-                      .at(site)
-                      .ok("delete", "vmsnapshot", name, "-n", vm.namespace, "--ignore-not-found"));
+          .forEach(name ->
+              world
+                  .at(site)
+                  .ok("delete", "vmsnapshot", name, "-n", vm.namespace, "--ignore-not-found"));
     }
   }
 
@@ -86,10 +82,9 @@ record EverydaySnapshots(EverydayWorld world) {
     assertThat(losses.subList(earlier, losses.size()))
         .as("the disks of %s that have gone back to %s", vm, point)
         .hasSameSizeAs(point.disks())
-        .allSatisfy(
-            loss ->
-                assertThat(Long.parseLong(find("with write (\\d+)", loss)))
-                    .isBetween(value(vm.writes.floorEntry(at)), value(vm.writes.ceilingEntry(at))));
+        .allSatisfy(loss ->
+            assertThat(Long.parseLong(find("with write (\\d+)", loss)))
+                .isBetween(value(vm.writes.floorEntry(at)), value(vm.writes.ceilingEntry(at))));
   }
 
   void switchBack(EverydayVm vm) {

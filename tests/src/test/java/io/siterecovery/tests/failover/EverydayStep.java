@@ -65,10 +65,9 @@ record EverydayStep(Operation operation, String namespace, String subject, Strin
         Stream.of(Operation.values())
             .filter(known -> parts.length > 1 && known.word().equals(parts[0]))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "expected a step such as fail-over:east/web, but got " + text));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "expected a step such as fail-over:east/web, but got " + text));
     int slash = parts[1].indexOf('/');
     return new EverydayStep(
         operation,

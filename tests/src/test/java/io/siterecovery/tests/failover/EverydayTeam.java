@@ -73,10 +73,9 @@ final class EverydayTeam {
 
   private List<EverydayStep> steps(Operation operation) {
     return NAMES.stream()
-        .flatMap(
-            name ->
-                ways(operation, name).stream()
-                    .map(how -> new EverydayStep(operation, namespace, name, how)))
+        .flatMap(name ->
+            ways(operation, name).stream()
+                .map(how -> new EverydayStep(operation, namespace, name, how)))
         .toList();
   }
 
@@ -324,11 +323,10 @@ final class EverydayTeam {
       otherClaims = List.copyOf(truth.claims(vm.standby(), vm).values());
       disks.delete(vm.standby(), vm);
     }
-    world.soon(
-        () ->
-            assertThat(truth.get(vm.standby(), VMS, namespace, vm.name).isMissingNode())
-                .as("the copy of %s is gone", vm)
-                .isTrue());
+    world.soon(() ->
+        assertThat(truth.get(vm.standby(), VMS, namespace, vm.name).isMissingNode())
+            .as("the copy of %s is gone", vm)
+            .isTrue());
     List<String> claims = List.copyOf(truth.claims(vm.site, vm).values());
     disks.delete(vm.site, vm);
     snapshots.deleteAll(vm);
@@ -382,12 +380,10 @@ final class EverydayTeam {
   private void recordResources(EverydayVm vm) {
     Map<String, String> claims = truth.claims(vm.site, vm);
     vm.resources.keySet().retainAll(claims.keySet());
-    claims.forEach(
-        (disk, claim) ->
-            truth
-                .resource(vm.site, namespace, claim)
-                .ifPresent(
-                    one -> vm.resources.computeIfAbsent(disk, _ -> new HashSet<>()).add(one)));
+    claims.forEach((disk, claim) ->
+        truth
+            .resource(vm.site, namespace, claim)
+            .ifPresent(one -> vm.resources.computeIfAbsent(disk, _ -> new HashSet<>()).add(one)));
   }
 
   void settleAndList() {

@@ -137,10 +137,9 @@ final class EverydayTruth {
     List<String> gaps = new ArrayList<>();
     Map<String, String> there = claims(vm.standby(), vm);
     claims(vm.site, vm)
-        .forEach(
-            (disk, claim) ->
-                gap(vm, claim, there.getOrDefault(disk, ""))
-                    .ifPresent(gap -> gaps.add("disk %s of %s %s".formatted(disk, vm, gap))));
+        .forEach((disk, claim) ->
+            gap(vm, claim, there.getOrDefault(disk, ""))
+                .ifPresent(gap -> gaps.add("disk %s of %s %s".formatted(disk, vm, gap))));
     if (!claims(vm.site, vm).keySet().containsAll(there.keySet())) {
       gaps.add("%s has the disks %s on %s".formatted(vm, there.keySet(), vm.standby()));
     }
@@ -202,16 +201,14 @@ final class EverydayTruth {
    */
   List<Saved> snapshots(EverydayVm vm) {
     Map<String, Saved> byName = new HashMap<>();
-    vm.resources.forEach(
-        (disk, resources) ->
-            snapshotsOf(resources)
-                .filter(one -> !sitesWith(one).isEmpty())
-                .forEach(
-                    one ->
-                        byName.merge(
-                            one.path("name").asText(),
-                            new Saved(time(one), Map.of(disk, sitesWith(one))),
-                            Saved::and)));
+    vm.resources.forEach((disk, resources) ->
+        snapshotsOf(resources)
+            .filter(one -> !sitesWith(one).isEmpty())
+            .forEach(one ->
+                byName.merge(
+                    one.path("name").asText(),
+                    new Saved(time(one), Map.of(disk, sitesWith(one))),
+                    Saved::and)));
     return byName.values().stream().sorted(Comparator.comparing(Saved::at)).toList();
   }
 

@@ -29,9 +29,8 @@ final class EverydayWorld implements AutoCloseable {
 
   EverydayWorld(String storageModel, List<String> namespaces) {
     in =
-        new FailoverWorld(
-            (folder, home, _, _) ->
-                EmbeddedWorld.withNamespaces(folder, home, storageModel, namespaces));
+        new FailoverWorld((folder, home, _, _) ->
+            EmbeddedWorld.withNamespaces(folder, home, storageModel, namespaces));
     hasOperator = storageModel.equals("drbd-operator");
     truth = new EverydayTruth(in.world);
     claims = new EverydayClaims(truth);

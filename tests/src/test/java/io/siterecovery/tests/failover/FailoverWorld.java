@@ -88,19 +88,18 @@ final class FailoverWorld implements AutoCloseable {
   void isLeftAlone(Duration length) {
     await()
         .atMost(length.plus(TIMEOUT))
-        .untilAsserted(
-            () -> {
-              long since = System.nanoTime() - length.toNanos();
-              for (String cluster : CLUSTERS) {
-                assertThat(world.apiServer(cluster).writeRequests().entries())
-                    .as(cluster)
-                    .filteredOn(write -> write.nanoTime() > since)
-                    // The control plane renews this status to show that it is
-                    // running.
-                    .filteredOn(write -> !write.what().startsWith("patch protectionzones/status "))
-                    .isEmpty();
-              }
-            });
+        .untilAsserted(() -> {
+          long since = System.nanoTime() - length.toNanos();
+          for (String cluster : CLUSTERS) {
+            assertThat(world.apiServer(cluster).writeRequests().entries())
+                .as(cluster)
+                .filteredOn(write -> write.nanoTime() > since)
+                // The control plane renews this status to show that it is
+                // running.
+                .filteredOn(write -> !write.what().startsWith("patch protectionzones/status "))
+                .isEmpty();
+          }
+        });
   }
 
   static String group(String api, String namespace, String name, String... vms) {
@@ -135,16 +134,16 @@ final class FailoverWorld implements AutoCloseable {
 
   static String failover(String api, String namespace, String name, String group, String target) {
     return """
-        apiVersion: %s/v1alpha1
-        kind: Failover
-        metadata:
-          name: %s
-          namespace: %s
-        spec:
-          protectionGroup: %s
-          targetCluster: %s
-          failoverType: planned
-        """
+    apiVersion: %s/v1alpha1
+    kind: Failover
+    metadata:
+      name: %s
+      namespace: %s
+    spec:
+      protectionGroup: %s
+      targetCluster: %s
+      failoverType: planned
+    """
         .formatted(api, name, namespace, group, target);
   }
 

@@ -137,13 +137,12 @@ class GroupEffectsIT {
   @Test
   void a_concurrent_change_by_another_writer_is_not_overwritten() {
     run(() -> fence(FIRST, "a"));
-    run(
-        () ->
-            cluster.patch(
-                ResourceKind.CONFIG_MAP,
-                NAMESPACE,
-                ApiGroups.FENCE,
-                JsonPatch.create().add("/data/a", SECOND.toString())));
+    run(() ->
+        cluster.patch(
+            ResourceKind.CONFIG_MAP,
+            NAMESPACE,
+            ApiGroups.FENCE,
+            JsonPatch.create().add("/data/a", SECOND.toString())));
     FenceFact stale = fence().orElseThrow();
     assertThat(reason(() -> unfence(stale, "a"))).isEqualTo(Reason.CONFLICT);
     assertThat(reason(() -> fence(FIRST, "b"))).isEqualTo(Reason.CONFLICT);
@@ -155,14 +154,13 @@ class GroupEffectsIT {
     run(() -> fence(FIRST, "a"));
     server.faults().add(new Match("patch", "configmaps"), new Fault.Refusal(500), 1);
     boolean failed =
-        run(
-            () -> {
-              Future<?> failing = fence(FIRST, "b");
-              Future<?> waiting = fence(FIRST, "c");
-              return failing
-                  .transform(r -> Future.succeededFuture(r.failed()))
-                  .compose(f -> waiting.map(f));
-            });
+        run(() -> {
+          Future<?> failing = fence(FIRST, "b");
+          Future<?> waiting = fence(FIRST, "c");
+          return failing
+              .transform(r -> Future.succeededFuture(r.failed()))
+              .compose(f -> waiting.map(f));
+        });
     assertThat(failed).isTrue();
     assertThat(tokens()).isEqualTo(Map.of("a", FIRST, "c", FIRST));
   }
@@ -230,13 +228,12 @@ class GroupEffectsIT {
         new MemberRemoval.Step.Delete(CLUSTER, vm(), List.of(claim(), volume("Delete")));
     assertThatThrownBy(() -> run(prepare(step)::send)).hasMessageContaining("not Retain");
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isTrue();
-    run(
-        () ->
-            cluster.patch(
-                ResourceKind.PERSISTENT_VOLUME,
-                "",
-                "pv",
-                JsonPatch.create().add("/spec/persistentVolumeReclaimPolicy", "Retain")));
+    run(() ->
+        cluster.patch(
+            ResourceKind.PERSISTENT_VOLUME,
+            "",
+            "pv",
+            JsonPatch.create().add("/spec/persistentVolumeReclaimPolicy", "Retain")));
     run(prepare(step)::send);
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME_CLAIM, NAMESPACE, "disk")).isFalse();
     assertThat(stands(ResourceKind.PERSISTENT_VOLUME, "", "pv")).isFalse();

@@ -63,12 +63,11 @@ final class HostileTool implements AutoCloseable {
   void hasTried(int times) {
     await()
         .atMost(FailoverWorld.TIMEOUT)
-        .until(
-            () -> {
-              synchronized (codes) {
-                return codes.size() >= times;
-              }
-            });
+        .until(() -> {
+          synchronized (codes) {
+            return codes.size() >= times;
+          }
+        });
   }
 
   @Override

@@ -138,11 +138,10 @@ class InterruptedRestoreE2E {
     Process restore = new PgctlPrompt(in.world).start(command);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                !in.primary
-                    .field("vmi", vm.name(), NAMESPACE, "{.metadata.deletionTimestamp}")
-                    .isEmpty());
+        .until(() ->
+            !in.primary
+                .field("vmi", vm.name(), NAMESPACE, "{.metadata.deletionTimestamp}")
+                .isEmpty());
     return restore;
   }
 
@@ -178,12 +177,11 @@ class InterruptedRestoreE2E {
     CompletableFuture<Process> pgctl = new CompletableFuture<>();
     in.world
         .linstor()
-        .setListener(
-            (stage, made) -> {
-              if (stage == Stage.DONE && call.test(made)) {
-                pgctl.join().destroyForcibly().onExit().join();
-              }
-            });
+        .setListener((stage, made) -> {
+          if (stage == Stage.DONE && call.test(made)) {
+            pgctl.join().destroyForcibly().onExit().join();
+          }
+        });
     pgctl.complete(new PgctlPrompt(in.world).start(command));
     if (pgctl.join().waitFor() != 137) {
       fail(

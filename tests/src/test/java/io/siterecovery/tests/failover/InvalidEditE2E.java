@@ -40,11 +40,10 @@ class InvalidEditE2E {
 
       in.world.powerOff("cluster2");
       assertThat(drill.followAdviceUntilAllRunOn(in.primary)).hasSize(1);
-      eventually(
-          () ->
-              assertThat(object(in.primary).at("/spec/desiredState").asText())
-                  .as("or the group stops its VM again")
-                  .isEqualTo("running"));
+      eventually(() ->
+          assertThat(object(in.primary).at("/spec/desiredState").asText())
+              .as("or the group stops its VM again")
+              .isEqualTo("running"));
       in.primary.apply(VALID);
       eventually(() -> assertThat(fault(in.primary)).isEmpty());
       assertThat(drill.drbd.doubleUses()).isEmpty();

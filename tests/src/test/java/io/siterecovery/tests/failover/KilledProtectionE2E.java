@@ -152,7 +152,8 @@ class KilledProtectionE2E {
     assertThat(vms.guest(vm)).isEqualTo(guest);
     String patch =
         """
-        {"spec": {"template": {"spec": {"tolerations": [{"key": "%s", "operator": "Exists"}]}}}}"""
+        {"spec": {"template": {"spec": {"tolerations": [{"key": "%s", "operator": "Exists"}]}}}}\
+        """
             .formatted(taint);
     in.primary.ok("patch", "vm", vm, "-n", NAMESPACE, "--type=merge", "-p", patch);
   }

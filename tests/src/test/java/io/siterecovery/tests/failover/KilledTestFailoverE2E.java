@@ -207,11 +207,10 @@ class KilledTestFailoverE2E {
     }
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                process.pid() != pid
-                    && ControlPlaneProbe.runs(process)
-                    && ControlPlaneProbe.isReady(process));
+        .until(() ->
+            process.pid() != pid
+                && ControlPlaneProbe.runs(process)
+                && ControlPlaneProbe.isReady(process));
     long back = System.nanoTime();
     String phase = isOver();
     assertThatProductionIsUnharmed(what + ", control plane", back);
@@ -223,17 +222,16 @@ class KilledTestFailoverE2E {
   /** Runs an action at the first call that matches. The call waits for it. */
   private void at(BiPredicate<Stage, String> moment, Runnable what) {
     CountDownLatch first = new CountDownLatch(1);
-    linstor.setListener(
-        (stage, call) -> {
-          if (moment.test(stage, call)) {
-            synchronized (first) {
-              if (first.getCount() > 0) {
-                first.countDown();
-                what.run();
-              }
-            }
+    linstor.setListener((stage, call) -> {
+      if (moment.test(stage, call)) {
+        synchronized (first) {
+          if (first.getCount() > 0) {
+            first.countDown();
+            what.run();
           }
-        });
+        }
+      }
+    });
   }
 
   /** Whether it happens before the test failover has ended. */

@@ -102,10 +102,8 @@ class KubeVirtE2E {
       until(() -> field(in.primary, "{.status.conditions}").contains("exceeded quota"));
       assertThat(field(in.primary, "{.status.stateChangeRequests}")).contains("Start");
       merge(in.primary, "pg", "{\"spec\": {\"desiredState\": \"stopped\"}}");
-      until(
-          () ->
-              field(in.primary, "{.spec.runStrategy}{.status.stateChangeRequests}")
-                  .equals("Halted"));
+      until(() ->
+          field(in.primary, "{.spec.runStrategy}{.status.stateChangeRequests}").equals("Halted"));
     } finally {
       in.primary.feed(QUOTA, "delete", "-f", "-");
     }
@@ -116,10 +114,9 @@ class KubeVirtE2E {
         .noneMatch(vm -> vm.contains("\"Always\"") || vm.contains("switched-back"));
     merge(
         in.primary, "pg", "{\"spec\": {\"desiredState\": \"running\", \"shutdown\": \"Quiesce\"}}");
-    until(
-        () ->
-            field(in.primary, "{.spec.runStrategy} {.status.printableStatus}")
-                .equals("RerunOnFailure Running"));
+    until(() ->
+        field(in.primary, "{.spec.runStrategy} {.status.printableStatus}")
+            .equals("RerunOnFailure Running"));
     healthy(in.primary, NAMESPACE, NAME);
   }
 
@@ -127,16 +124,15 @@ class KubeVirtE2E {
     in.world.interruptVirtApi("cluster2", Duration.ofSeconds(3));
     in.primary.apply(failover(CANONICAL, NAMESPACE, "rerun-away", NAME, "dr"));
     completes(in.primary, NAMESPACE, "rerun-away");
-    until(
-        () ->
-            in.primary
-                .ok(
-                    "get",
-                    "events",
-                    "--field-selector=reason=QuiesceFailed",
-                    "-o",
-                    "jsonpath={.items[*].message}")
-                .contains("shut down instead of quiesced: the guest agent is not connected"));
+    until(() ->
+        in.primary
+            .ok(
+                "get",
+                "events",
+                "--field-selector=reason=QuiesceFailed",
+                "-o",
+                "jsonpath={.items[*].message}")
+            .contains("shut down instead of quiesced: the guest agent is not connected"));
   }
 
   private static void resize(Kubectl site, String size) {

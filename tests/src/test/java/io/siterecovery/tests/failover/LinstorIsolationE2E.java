@@ -84,10 +84,9 @@ class LinstorIsolationE2E {
         """);
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.dr.ok("get", "testfailover", "denied", "-n", "production", "-oyaml"))
-                    .contains("may not use"));
+        .untilAsserted(() ->
+            assertThat(in.dr.ok("get", "testfailover", "denied", "-n", "production", "-oyaml"))
+                .contains("may not use"));
     assertThat(in.world.linstor().pauses().all()).isEmpty();
     grant("prod", "true");
   }

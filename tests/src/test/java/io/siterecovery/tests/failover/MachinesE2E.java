@@ -162,11 +162,10 @@ class MachinesE2E {
     in.primary.apply(group(CANONICAL, NAMESPACE, "kinds", "no-class", "installed"));
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(policy("old-class"))
-                    .as("as it was before the VM was protected")
-                    .isEqualTo("Delete"));
+        .untilAsserted(() ->
+            assertThat(policy("old-class"))
+                .as("as it was before the VM was protected")
+                .isEqualTo("Delete"));
     assertThat(policy("installed")).isEqualTo("Retain");
   }
 
@@ -200,11 +199,10 @@ class MachinesE2E {
         "jsonpath={.items[?(@.reason=='StartedByProtectionGroup')].involvedObject.name}";
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.primary.ok("get", "events", "-o", reported))
-                    .as("desiredState holds for all, and the VM's owner is told")
-                    .contains("placed"));
+        .untilAsserted(() ->
+            assertThat(in.primary.ok("get", "events", "-o", reported))
+                .as("desiredState holds for all, and the VM's owner is told")
+                .contains("placed"));
     await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, "placed").equals("Running"));
 
     in.dr.ok("label", "nodes", "--all", "kept=a", "--overwrite");
@@ -274,9 +272,8 @@ class MachinesE2E {
   private static void strategy(Kubectl cluster, String vm, String expected) {
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                cluster.ok("get", "vm", vm, "-o", "jsonpath={.spec.runStrategy}").equals(expected));
+        .until(() ->
+            cluster.ok("get", "vm", vm, "-o", "jsonpath={.spec.runStrategy}").equals(expected));
   }
 
   private static String volumes(Kubectl cluster) {

@@ -95,16 +95,16 @@ class ManyTestFailoversE2E {
 
   private static String test(int group) {
     return """
-        apiVersion: siterecovery.trilio.io/v1alpha1
-        kind: TestFailover
-        metadata:
-          name: test-%1$d
-          namespace: production
-        spec:
-          protectionGroupRef: {name: group-%1$d}
-          testNamespace: test-%1$d
-          cleanupPolicy: Automatic
-        """
+    apiVersion: siterecovery.trilio.io/v1alpha1
+    kind: TestFailover
+    metadata:
+      name: test-%1$d
+      namespace: production
+    spec:
+      protectionGroupRef: {name: group-%1$d}
+      testNamespace: test-%1$d
+      cleanupPolicy: Automatic
+    """
         .formatted(group);
   }
 }

@@ -75,11 +75,10 @@ class MismatchedDisksE2E {
   void snapshots_without_a_guest_agent_are_not_said_to_match() {
     db.firstSnapshot();
 
-    eventually(
-        () ->
-            assertThat(db.condition(in.primary, "SnapshotsCurrent"))
-                .startsWith("NotFrozen:")
-                .endsWith("Install the QEMU guest agent"));
+    eventually(() ->
+        assertThat(db.condition(in.primary, "SnapshotsCurrent"))
+            .startsWith("NotFrozen:")
+            .endsWith("Install the QEMU guest agent"));
     assertThat(db.restore("--list")).containsPattern("2/2, \\d+ s apart +Ready");
     assertThat(pgctl.type(db.command("--at latest")).text())
         .contains("No guest agent froze the file systems", "they may not match each other");
@@ -105,11 +104,9 @@ class MismatchedDisksE2E {
   void the_forecast_the_confirmation_and_the_failover_name_the_disks() {
     eventually(() -> assertThat(dryRun()).contains("different times"));
     in.world.powerOff("cluster1");
-    eventually(
-        () ->
-            assertThat(db.condition(in.dr, "ReadyForEmergency"))
-                .contains(
-                    "cluster1 is unreachable", "The disks of db may be from different times"));
+    eventually(() ->
+        assertThat(db.condition(in.dr, "ReadyForEmergency"))
+            .contains("cluster1 is unreachable", "The disks of db may be from different times"));
     String warning =
         "db (has|may have) disks from different times.* db-log at %1$s, db-data at %1$s\\. Its newest snapshot is from %1$s"
             .formatted(TIME);

@@ -94,11 +94,10 @@ class NamespaceRightsE2E {
 
     until(() -> priorities().stream().distinct().count() == 1);
     assertThat(priorities()).containsOnly("1");
-    until(
-        () ->
-            in.primary
-                .ok("get", "events", "-n", NAMESPACE, "-o", "jsonpath={.items[*].message}")
-                .contains("edit the ProtectionGroup in dr-prod"));
+    until(() ->
+        in.primary
+            .ok("get", "events", "-n", NAMESPACE, "-o", "jsonpath={.items[*].message}")
+            .contains("edit the ProtectionGroup in dr-prod"));
 
     aRestoredOriginalStillTakesItsNewerSpec();
   }
@@ -182,11 +181,11 @@ class NamespaceRightsE2E {
     createAsUser(
         in.dr,
         """
-      apiVersion: siterecovery.trilio.io/v1alpha1
-      kind: TestFailover
-      metadata: {name: %s, namespace: production}
-      spec: {protectionGroupRef: {name: tested}, cleanupPolicy: Manual}
-      """
+        apiVersion: siterecovery.trilio.io/v1alpha1
+        kind: TestFailover
+        metadata: {name: %s, namespace: production}
+        spec: {protectionGroupRef: {name: tested}, cleanupPolicy: Manual}
+        """
             .formatted(name));
     until(() -> !in.dr.field("tfo", name, NAMESPACE, "{.status.result}").isEmpty());
     return in.dr.field("tfo", name, NAMESPACE, "{.status.result}: {.status.message}");

@@ -57,12 +57,11 @@ final class OddGroups {
     List<ObjectNode> groups = new ArrayList<>();
     for (String field : FIELDS) {
       values()
-          .forEach(
-              (what, value) -> {
-                ObjectNode group = sound(namespace, groups.size());
-                set(group, field, value);
-                groups.add(group);
-              });
+          .forEach((what, value) -> {
+            ObjectNode group = sound(namespace, groups.size());
+            set(group, field, value);
+            groups.add(group);
+          });
     }
     groups.add(members(namespace, groups.size(), 1000));
     groups.add(members(namespace, groups.size(), 1001));
@@ -116,12 +115,11 @@ final class OddGroups {
   static Map<String, ObjectNode> changes(String claim) {
     Map<String, ObjectNode> changes = new LinkedHashMap<>();
     values()
-        .forEach(
-            (what, value) -> {
-              if (!value.isMissingNode()) {
-                changes.put(what, change(claim, value));
-              }
-            });
+        .forEach((what, value) -> {
+          if (!value.isMissingNode()) {
+            changes.put(what, change(claim, value));
+          }
+        });
     return changes;
   }
 

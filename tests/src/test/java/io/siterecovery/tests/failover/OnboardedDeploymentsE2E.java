@@ -104,11 +104,10 @@ class OnboardedDeploymentsE2E {
     api.untilPhase("heir", "Active");
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                in.primary
-                    .ok("get", "vm", "web-vm-1", "-n", "staging", "-o", "yaml")
-                    .contains("claim: heir/"));
+        .until(() ->
+            in.primary
+                .ok("get", "vm", "web-vm-1", "-n", "staging", "-o", "yaml")
+                .contains("claim: heir/"));
     healthy(in.primary, "staging", "web-tier");
     in.primary.apply(failover(CANONICAL, "staging", "heirs-move", "web-tier", "dr"));
     completes(in.primary, "staging", "heirs-move");
@@ -126,11 +125,10 @@ class OnboardedDeploymentsE2E {
     assertThat(given.code()).as(given.text()).isEqualTo(200);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                in.quorum
-                    .ok("get", "pz", "staging", "-n", "dr-staging", "-o", HAS)
-                    .matches("\\[\"[^/]*/" + namespace + "\",\"[^/]*/" + namespace + "\"]"));
+        .until(() ->
+            in.quorum
+                .ok("get", "pz", "staging", "-n", "dr-staging", "-o", HAS)
+                .matches("\\[\"[^/]*/" + namespace + "\",\"[^/]*/" + namespace + "\"]"));
   }
 
   @Test
@@ -200,11 +198,10 @@ class OnboardedDeploymentsE2E {
     in.quorum.ok("patch", "pz", "git", "-n", "dr-git", "--type=merge", "-p", desired);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                api.get("/deployments/git")
-                    .at("/message")
-                    .contains("namespace production of cluster here"));
+        .until(() ->
+            api.get("/deployments/git")
+                .at("/message")
+                .contains("namespace production of cluster here"));
     assertThat(grantedToGit()).contains("/git").doesNotContain("/production");
   }
 

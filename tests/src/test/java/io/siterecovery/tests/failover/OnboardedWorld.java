@@ -35,9 +35,8 @@ final class OnboardedWorld implements AutoCloseable {
    */
   OnboardedWorld(int groups) {
     in =
-        new FailoverWorld(
-            (folder, home, vmStop, vmBoot) ->
-                EmbeddedWorld.onboarded(folder, home, groups, vmStop, vmBoot));
+        new FailoverWorld((folder, home, vmStop, vmBoot) ->
+            EmbeddedWorld.onboarded(folder, home, groups, vmStop, vmBoot));
     api = OnboardingApi.of(in.world.onboardingApi(), adminToken());
     tokens.put("platform-admin", api.token());
     for (String role : List.of("viewer", "operator", "tenant-admin")) {
@@ -95,10 +94,9 @@ final class OnboardedWorld implements AutoCloseable {
         .forEach(topic -> found.add("topic " + topic));
     admin.describeUserScramCredentials().all().get(20, TimeUnit.SECONDS).values().stream()
         .filter(user -> user.name().startsWith(prefix))
-        .filter(
-            user ->
-                user.credentialInfos().stream()
-                    .anyMatch(one -> one.iterations() != KafkaUsers.DISABLED_ITERATIONS))
+        .filter(user ->
+            user.credentialInfos().stream()
+                .anyMatch(one -> one.iterations() != KafkaUsers.DISABLED_ITERATIONS))
         .forEach(user -> found.add("user " + user.name()));
     admin.describeAcls(AclBindingFilter.ANY).values().get(20, TimeUnit.SECONDS).stream()
         .filter(acl -> acl.entry().principal().startsWith("User:" + prefix))

@@ -188,13 +188,12 @@ class OnboardingE2E {
     assertThat(onboarded.kafka("dr-prod.")).isEmpty();
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(passwordAges()).noneMatch(line -> line.contains("\"prod\""));
-              assertThat(PublicOutputs.scrape(in.world.controlPlane(), "/metrics"))
-                  .doesNotContain("\"prod\"")
-                  .contains("\"staging\"");
-            });
+        .untilAsserted(() -> {
+          assertThat(passwordAges()).noneMatch(line -> line.contains("\"prod\""));
+          assertThat(PublicOutputs.scrape(in.world.controlPlane(), "/metrics"))
+              .doesNotContain("\"prod\"")
+              .contains("\"staging\"");
+        });
     assertThat(in.quorum.ok("get", "groupownerships", "-A", "-o", "name"))
         .doesNotContain("production");
     String vm = in.primary.ok("get", "vm", "group-1-vm-1", "-n", "production", "-o", "yaml");

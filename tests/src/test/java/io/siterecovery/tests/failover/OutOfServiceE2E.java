@@ -32,10 +32,9 @@ class OutOfServiceE2E {
   @Tag("critical")
   void node_recover_restarts_a_vm_at_its_site_once_the_user_confirms() {
     try (FailoverWorld in =
-        new FailoverWorld(
-            (folder, home, stop, boot) ->
-                EmbeddedWorld.withLayouts(
-                    folder, home, stop, boot, Map.of(VM, DiskLayout.parse("two-at-dr"))))) {
+        new FailoverWorld((folder, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(
+                folder, home, stop, boot, Map.of(VM, DiskLayout.parse("two-at-dr"))))) {
       String node = protectAndPowerOffNode(in);
       PgctlPrompt pgctl = new PgctlPrompt(in.world);
       String recover = "node recover " + node;
@@ -67,10 +66,9 @@ class OutOfServiceE2E {
       String node = protectAndPowerOffNode(in);
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(in.primary.field("pg", GROUP, NAMESPACE, message("ReadyForFailover")))
-                      .contains("node " + node + " is unreachable"));
+          .untilAsserted(() ->
+              assertThat(in.primary.field("pg", GROUP, NAMESPACE, message("ReadyForFailover")))
+                  .contains("node " + node + " is unreachable"));
       in.dr.apply(emergency(NAMESPACE, "untainted", GROUP, false));
       assertThat(refusal(in.dr, NAMESPACE, "untainted"))
           .contains("node " + node + " is unreachable");
@@ -78,10 +76,9 @@ class OutOfServiceE2E {
       in.primary.ok("taint", "node", node, TAINT + "=nodeshutdown:NoExecute");
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(in.primary.field("pg", GROUP, NAMESPACE, message("ReadyForFailover")))
-                      .doesNotContain("node " + node + " is unreachable"));
+          .untilAsserted(() ->
+              assertThat(in.primary.field("pg", GROUP, NAMESPACE, message("ReadyForFailover")))
+                  .doesNotContain("node " + node + " is unreachable"));
       in.dr.apply(emergency(NAMESPACE, "tainted", GROUP, false));
       completes(in.dr, NAMESPACE, "tainted");
       assertThat(phase(in.dr, NAMESPACE, VM)).isEqualTo("Running");

@@ -28,22 +28,22 @@ class OutagesE2E {
   private static final String VM = "shop";
   private static final String NEW_DISK =
       """
-  apiVersion: v1
-  kind: PersistentVolumeClaim
-  metadata: {name: new-disk, namespace: production}
-  spec: {storageClassName: linstor-geo, accessModes: [ReadWriteOnce], volumeMode: Block, resources: {requests: {storage: 1Gi}}}
-  ---
-  apiVersion: v1
-  kind: Pod
-  metadata: {name: fill, namespace: production}
-  spec:
-    containers:
-      - name: fill
-        image: busybox
-        command: [sh, -c, "printf '\\\\001' | dd of=/disk"]
-        volumeDevices: [{name: disk, devicePath: /disk}]
-    volumes: [{name: disk, persistentVolumeClaim: {claimName: new-disk}}]
-  """;
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: new-disk, namespace: production}
+      spec: {storageClassName: linstor-geo, accessModes: [ReadWriteOnce], volumeMode: Block, resources: {requests: {storage: 1Gi}}}
+      ---
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: fill, namespace: production}
+      spec:
+        containers:
+          - name: fill
+            image: busybox
+            command: [sh, -c, "printf '\\\\001' | dd of=/disk"]
+            volumeDevices: [{name: disk, devicePath: /disk}]
+        volumes: [{name: disk, persistentVolumeClaim: {claimName: new-disk}}]
+      """;
 
   /** Longer than a failover takes to stop the VM, or a disk to be created. */
   private static final Duration OUTAGE = Duration.ofSeconds(5);
@@ -58,10 +58,9 @@ class OutagesE2E {
 
   private static FailoverWorld protectedVm(String layout) {
     FailoverWorld in =
-        new FailoverWorld(
-            (folder, home, stop, boot) ->
-                EmbeddedWorld.withLayouts(
-                    folder, home, stop, boot, Map.of(VM, DiskLayout.parse(layout))));
+        new FailoverWorld((folder, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(
+                folder, home, stop, boot, Map.of(VM, DiskLayout.parse(layout))));
     in.primary.apply(group(CANONICAL, NAMESPACE, VM, VM));
     return in;
   }
@@ -75,13 +74,12 @@ class OutagesE2E {
     healthy(in.primary, NAMESPACE, vm);
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(in.dr.field("vm", vm, NAMESPACE, "{.metadata.annotations}"))
-                  .contains('"' + ApiGroups.CLAIM + '"');
-              assertThat(in.dr.field("pg", vm, NAMESPACE, "{.status.virtualMachines[*].name}"))
-                  .isEqualTo(vm);
-            });
+        .untilAsserted(() -> {
+          assertThat(in.dr.field("vm", vm, NAMESPACE, "{.metadata.annotations}"))
+              .contains('"' + ApiGroups.CLAIM + '"');
+          assertThat(in.dr.field("pg", vm, NAMESPACE, "{.status.virtualMachines[*].name}"))
+              .isEqualTo(vm);
+        });
   }
 
   private static boolean hasCopy(FailoverWorld in, String vm) {
@@ -317,11 +315,11 @@ class OutagesE2E {
   private static String migrate(FailoverWorld in) {
     String manifest =
         """
-   apiVersion: kubevirt.io/v1
-   kind: VirtualMachineInstanceMigration
-   metadata: {generateName: move-, namespace: %s, annotations: {from: %s}}
-   spec: {vmiName: %s}
-   """
+        apiVersion: kubevirt.io/v1
+        kind: VirtualMachineInstanceMigration
+        metadata: {generateName: move-, namespace: %s, annotations: {from: %s}}
+        spec: {vmiName: %s}
+        """
             .formatted(NAMESPACE, instance(in, "{.status.nodeName}"), VM);
     Kubectl.Answer created =
         in.primary.feed(manifest, "create", "-f", "-", "-o", "jsonpath={.metadata.name}");
@@ -370,11 +368,8 @@ class OutagesE2E {
     in.world.powerOnNode(node);
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                !in.primary
-                    .field("node", node, NAMESPACE, "{.status.nodeInfo.bootID}")
-                    .equals(boot));
+        .until(() ->
+            !in.primary.field("node", node, NAMESPACE, "{.status.nodeInfo.bootID}").equals(boot));
   }
 
   private static void awaitRestart(FailoverWorld in, String before) {

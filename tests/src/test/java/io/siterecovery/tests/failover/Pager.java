@@ -95,18 +95,12 @@ final class Pager implements AutoCloseable {
         .until(
             () ->
                 latest.values().stream()
-                    .filter(
-                        alert ->
-                            alert.at("/labels/alertname").asText().equals("SiteRecovery" + name))
-                    .filter(
-                        alert ->
-                            labels.keySet().stream()
-                                .allMatch(
-                                    key ->
-                                        alert
-                                            .at("/labels/" + key)
-                                            .asText()
-                                            .equals(labels.get(key))))
+                    .filter(alert ->
+                        alert.at("/labels/alertname").asText().equals("SiteRecovery" + name))
+                    .filter(alert ->
+                        labels.keySet().stream()
+                            .allMatch(
+                                key -> alert.at("/labels/" + key).asText().equals(labels.get(key))))
                     .toList(),
             alerts ->
                 !alerts.isEmpty()

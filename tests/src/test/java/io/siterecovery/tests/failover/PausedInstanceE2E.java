@@ -300,11 +300,10 @@ class PausedInstanceE2E {
     }
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                first.pid() != sleeper
-                    && ControlPlaneProbe.runs(first)
-                    && ControlPlaneProbe.isReady(first));
+        .until(() ->
+            first.pid() != sleeper
+                && ControlPlaneProbe.runs(first)
+                && ControlPlaneProbe.isReady(first));
   }
 
   private static boolean hasEnded(FailoverWorld in, Move move) {

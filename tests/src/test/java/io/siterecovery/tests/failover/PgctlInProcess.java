@@ -34,11 +34,10 @@ record PgctlInProcess(Path home) {
         parser(arguments[0])
             .setOut(writer)
             .setErr(writer)
-            .setExecutionStrategy(
-                parsed -> {
-                  connect(parsed.asCommandLineList().getLast(), Terminal.plain(out, out));
-                  return new CommandLine.RunLast().execute(parsed);
-                })
+            .setExecutionStrategy(parsed -> {
+              connect(parsed.asCommandLineList().getLast(), Terminal.plain(out, out));
+              return new CommandLine.RunLast().execute(parsed);
+            })
             .execute(arguments);
     return new Kubectl.Answer(code, text.toString(UTF_8));
   }

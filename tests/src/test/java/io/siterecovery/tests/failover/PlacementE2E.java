@@ -42,9 +42,8 @@ class PlacementE2E {
   @Test
   void vms_run_on_their_replicas_unless_their_user_or_the_node_objects() {
     try (var in =
-        new FailoverWorld(
-            (folder, home, stop, boot) ->
-                EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
+        new FailoverWorld((folder, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
       a_running_vm_is_reported_and_moves_at_its_next_restart(in);
       a_failover_and_a_failback_start_vms_on_their_replicas(in);
       a_cordoned_replica_node_does_not_keep_a_vm_from_starting(in);

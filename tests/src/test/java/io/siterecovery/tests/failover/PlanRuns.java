@@ -29,11 +29,11 @@ record PlanRuns(Kubectl quorum) {
 
   private static String runManifest(String name, String spec) {
     return """
-        apiVersion: siterecovery.trilio.io/v1alpha1
-        kind: RecoveryRun
-        metadata: {name: %s, namespace: dr-prod, annotations: {siterecovery.trilio.io/ordered-by: alice}}
-        spec: {%s}
-        """
+    apiVersion: siterecovery.trilio.io/v1alpha1
+    kind: RecoveryRun
+    metadata: {name: %s, namespace: dr-prod, annotations: {siterecovery.trilio.io/ordered-by: alice}}
+    spec: {%s}
+    """
         .formatted(name, spec);
   }
 
@@ -74,11 +74,8 @@ record PlanRuns(Kubectl quorum) {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(250))
-        .failFast(
-            () ->
-                assertThat(field(run, "{.status.state}"))
-                    .as(() -> field(run, "{.status}"))
-                    .isEmpty())
+        .failFast(() ->
+            assertThat(field(run, "{.status.state}")).as(() -> field(run, "{.status}")).isEmpty())
         .until(() -> field(run, "{.status.steps[*].state}"), states::equals);
   }
 

@@ -152,30 +152,25 @@ class PlannedFailoverE2E {
       String its = "tenant=\"" + tenant + "\"";
       await()
           .atMost(Duration.ofSeconds(30))
-          .untilAsserted(
-              () ->
-                  assertThat(metrics())
-                      .containsPattern(
-                          "site_recovery_failovers_total\\{result=\"Completed\","
-                              + its
-                              + ",type=\"planned\"} [1-9]")
-                      .containsPattern("site_recovery_groups\\{state=\"Active\"," + its + "} [1-9]")
-                      .containsPattern(
-                          "site_recovery_failover_step_seconds_count\\{"
-                              + "step=\"StoppingVMs\","
-                              + its
-                              + "} [1-9]")
-                      .containsPattern(
-                          "site_recovery_credential_age_seconds\\{"
-                              + "site=\"primary\","
-                              + its
-                              + "} [0-9]")
-                      .contains(
-                          "site_recovery_queue_depth{"
-                              + its
-                              + ",topic=\"dr-"
-                              + tenant
-                              + ".drbd\"}"));
+          .untilAsserted(() ->
+              assertThat(metrics())
+                  .containsPattern(
+                      "site_recovery_failovers_total\\{result=\"Completed\","
+                          + its
+                          + ",type=\"planned\"} [1-9]")
+                  .containsPattern("site_recovery_groups\\{state=\"Active\"," + its + "} [1-9]")
+                  .containsPattern(
+                      "site_recovery_failover_step_seconds_count\\{"
+                          + "step=\"StoppingVMs\","
+                          + its
+                          + "} [1-9]")
+                  .containsPattern(
+                      "site_recovery_credential_age_seconds\\{"
+                          + "site=\"primary\","
+                          + its
+                          + "} [0-9]")
+                  .contains(
+                      "site_recovery_queue_depth{" + its + ",topic=\"dr-" + tenant + ".drbd\"}"));
     }
     assertThat(metrics())
         .containsPattern("site_recovery_all_groups\\{state=\"Active\"} ([2-9]|1[0-9])")
@@ -211,12 +206,11 @@ class PlannedFailoverE2E {
     assertThat(lines)
         .filteredOn(l -> l.contains("\"group\"") || l.contains("\"failover\""))
         .isNotEmpty()
-        .allMatch(
-            l ->
-                Stream.of("prod", "staging", "operator")
-                        .filter(tenant -> l.contains("\"tenant\":\"" + tenant + "\""))
-                        .count()
-                    == 1);
+        .allMatch(l ->
+            Stream.of("prod", "staging", "operator")
+                    .filter(tenant -> l.contains("\"tenant\":\"" + tenant + "\""))
+                    .count()
+                == 1);
     assertThat(lines)
         .filteredOn(l -> l.contains("\"tenant\":\"staging\""))
         .noneMatch(l -> l.contains("production"));

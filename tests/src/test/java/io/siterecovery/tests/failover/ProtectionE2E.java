@@ -129,7 +129,8 @@ class ProtectionE2E {
     String owner =
         """
         {"metadata": {"ownerReferences": [
-          {"apiVersion": "kubevirt.io/v1", "kind": "VirtualMachine", "name": "erp", "uid": "%s"}]}}"""
+          {"apiVersion": "kubevirt.io/v1", "kind": "VirtualMachine", "name": "erp", "uid": "%s"}]}}\
+        """
             .formatted(in.primary.field("vm", "erp", NAMESPACE, "{.metadata.uid}"));
     in.primary.ok("patch", "pvc", "erp-disk", "-n", NAMESPACE, "--type=merge", "-p", owner);
     in.primary.ok(

@@ -155,13 +155,12 @@ final class PublicOutputs {
       while (ends.entrySet().stream().anyMatch(e -> consumer.position(e.getKey()) < e.getValue())) {
         consumer
             .poll(Duration.ofMillis(200))
-            .forEach(
-                record -> {
-                  String location = "topic " + record.topic();
-                  look(location, String.valueOf(record.key()));
-                  look(location, String.valueOf(record.value()));
-                  record.headers().forEach(header -> look(location, text(header.value())));
-                });
+            .forEach(record -> {
+              String location = "topic " + record.topic();
+              look(location, String.valueOf(record.key()));
+              look(location, String.valueOf(record.value()));
+              record.headers().forEach(header -> look(location, text(header.value())));
+            });
       }
     }
   }

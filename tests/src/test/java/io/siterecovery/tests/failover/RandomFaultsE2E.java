@@ -122,15 +122,14 @@ class RandomFaultsE2E {
     private void runsWhereItIsHeld(String group, String reported) {
       await(reported)
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () -> {
-                Kubectl there = holder(group);
-                Kubectl elsewhere = there == in.primary ? in.dr : in.primary;
-                for (String vm : vms(group)) {
-                  assertThat(phase(there, NAMESPACE, vm)).isEqualTo("Running");
-                  assertThat(phase(elsewhere, NAMESPACE, vm)).isEmpty();
-                }
-              });
+          .untilAsserted(() -> {
+            Kubectl there = holder(group);
+            Kubectl elsewhere = there == in.primary ? in.dr : in.primary;
+            for (String vm : vms(group)) {
+              assertThat(phase(there, NAMESPACE, vm)).isEqualTo("Running");
+              assertThat(phase(elsewhere, NAMESPACE, vm)).isEmpty();
+            }
+          });
     }
 
     private Kubectl holder(String group) {

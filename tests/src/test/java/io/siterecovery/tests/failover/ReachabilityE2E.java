@@ -320,26 +320,25 @@ class ReachabilityE2E {
   private int balance(String site, Kubectl cluster, String address, int wanted) throws IOException {
     ServerSocket server = hold(new ServerSocket(wanted, 1, InetAddress.ofLiteral(address)));
     Thread.ofVirtual()
-        .start(
-            () -> {
-              while (!server.isClosed()) {
-                try (Socket client = server.accept()) {
-                  boolean served =
-                      cluster
-                          .field(
-                              "endpointslice",
-                              GROUP + "-vms",
-                              NAMESPACE,
-                              "{.endpoints[0].conditions.ready}")
-                          .equals("true");
-                  client
-                      .getOutputStream()
-                      .write((served ? site : "no endpoints").getBytes(StandardCharsets.UTF_8));
-                } catch (IOException closed) {
-                  return;
-                }
-              }
-            });
+        .start(() -> {
+          while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+              boolean served =
+                  cluster
+                      .field(
+                          "endpointslice",
+                          GROUP + "-vms",
+                          NAMESPACE,
+                          "{.endpoints[0].conditions.ready}")
+                      .equals("true");
+              client
+                  .getOutputStream()
+                  .write((served ? site : "no endpoints").getBytes(StandardCharsets.UTF_8));
+            } catch (IOException closed) {
+              return;
+            }
+          }
+        });
     return server.getLocalPort();
   }
 }

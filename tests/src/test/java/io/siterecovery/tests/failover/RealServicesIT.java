@@ -59,9 +59,8 @@ class RealServicesIT {
             folder.resolve(role + ".kubeconfig"), clusters.getLast().administrator("admin"));
       }
       in =
-          new FailoverWorld(
-              (state, home, _, boot) ->
-                  EmbeddedWorld.withTenants(state, home, Optional.of(folder), 1, List.of(1), boot));
+          new FailoverWorld((state, home, _, boot) ->
+              EmbeddedWorld.withTenants(state, home, Optional.of(folder), 1, List.of(1), boot));
     } catch (RuntimeException | IOException e) {
       clusters.forEach(RealCluster::close);
       throw e;

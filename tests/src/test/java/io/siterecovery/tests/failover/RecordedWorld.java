@@ -141,9 +141,8 @@ final class RecordedWorld {
       line.put("key", read.key());
       ObjectNode headers = line.putObject("headers");
       read.headers()
-          .forEach(
-              header ->
-                  headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8)));
+          .forEach(header ->
+              headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8)));
       line.set("value", tree(read.value()));
       last.put(read.topic() + " " + key, line);
     }
@@ -204,13 +203,12 @@ final class RecordedWorld {
             .orElseThrow();
     Duration since = Duration.between(last, Instant.now());
     UnaryOperator<String> later = time -> Instant.parse(time).plus(since).toString();
-    lines.replaceAll(
-        (_, all) ->
-            all.stream()
-                .map(TIME::matcher)
-                .map(found -> found.replaceAll(t -> later.apply(t.group())))
-                .map(line -> COUNT.matcher(line).replaceAll("$10"))
-                .toList());
+    lines.replaceAll((_, all) ->
+        all.stream()
+            .map(TIME::matcher)
+            .map(found -> found.replaceAll(t -> later.apply(t.group())))
+            .map(line -> COUNT.matcher(line).replaceAll("$10"))
+            .toList());
   }
 
   private static void collectUids(
@@ -227,12 +225,11 @@ final class RecordedWorld {
   }
 
   private static void replace(Map<String, List<String>> lines, String old, String now) {
-    lines.replaceAll(
-        (_, all) ->
-            all.stream()
-                .map(line -> line.replace(old, now))
-                .map(line -> line.replace(siteId(old), siteId(now)))
-                .toList());
+    lines.replaceAll((_, all) ->
+        all.stream()
+            .map(line -> line.replace(old, now))
+            .map(line -> line.replace(siteId(old), siteId(now)))
+            .toList());
   }
 
   /** The site ID of a cluster. */
@@ -282,12 +279,11 @@ final class RecordedWorld {
                 read.path("value").toString());
         read.path("headers")
             .properties()
-            .forEach(
-                header ->
-                    one.headers()
-                        .add(
-                            header.getKey(),
-                            header.getValue().asText().getBytes(StandardCharsets.UTF_8)));
+            .forEach(header ->
+                one.headers()
+                    .add(
+                        header.getKey(),
+                        header.getValue().asText().getBytes(StandardCharsets.UTF_8)));
         var _ = producer.send(one);
       }
     }

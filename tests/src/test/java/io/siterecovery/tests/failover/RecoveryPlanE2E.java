@@ -159,12 +159,11 @@ class RecoveryPlanE2E {
     assertThat(runs.end("stranger")).startsWith("Failed Refused").contains(noConsent);
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        in.quorum.field(
-                            "recoveryplan", "stranger", HOME, "{.status.conditions[0].message}"))
-                    .contains(noConsent));
+        .untilAsserted(() ->
+            assertThat(
+                    in.quorum.field(
+                        "recoveryplan", "stranger", HOME, "{.status.conditions[0].message}"))
+                .contains(noConsent));
     assertThat(
             runs.tryToStart("both", "plan: shop, allGroups: {from: primary}, targetCluster: dr")
                 .text())
@@ -411,10 +410,8 @@ class RecoveryPlanE2E {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .untilAsserted(
-            () ->
-                assertThat(PublicOutputs.scrape(in.world.controlPlane(), "/metrics"))
-                    .contains(line));
+        .untilAsserted(() ->
+            assertThat(PublicOutputs.scrape(in.world.controlPlane(), "/metrics")).contains(line));
   }
 
   private void killControlPlane() {

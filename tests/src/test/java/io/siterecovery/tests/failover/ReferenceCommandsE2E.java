@@ -63,9 +63,8 @@ class ReferenceCommandsE2E {
     assertThat(steps).filteredOn(step -> step.mark() != '%').map(Step::command).containsAll(listed);
 
     try (var in =
-        new FailoverWorld(
-            (folder, root, _, _) ->
-                EmbeddedWorld.start(folder, root, Duration.ZERO, Duration.ZERO))) {
+        new FailoverWorld((folder, root, _, _) ->
+            EmbeddedWorld.start(folder, root, Duration.ZERO, Duration.ZERO))) {
       prepare(in);
       for (Step step : steps) {
         if (step.mark() == '=') {

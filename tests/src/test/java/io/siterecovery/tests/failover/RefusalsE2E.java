@@ -141,9 +141,7 @@ class RefusalsE2E {
   private void describes(String namespace, String group, String sentence) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.primary.ok("describe", "pg", group, "-n", namespace))
-                    .contains(sentence));
+        .untilAsserted(() ->
+            assertThat(in.primary.ok("describe", "pg", group, "-n", namespace)).contains(sentence));
   }
 }

@@ -294,11 +294,10 @@ class ReleasedWorldE2E {
           .isEqualTo(steady.path("spec").path(field));
     }
     assertThat(json(in.primary, "failover", "done").path("status")).isEqualTo(done.path("status"));
-    running.forEach(
-        (vm, uid) ->
-            assertThat(runs(vm.startsWith("group") ? in.dr : in.primary, vm))
-                .as("%s was not started anew", vm)
-                .isEqualTo(uid));
+    running.forEach((vm, uid) ->
+        assertThat(runs(vm.startsWith("group") ? in.dr : in.primary, vm))
+            .as("%s was not started anew", vm)
+            .isEqualTo(uid));
 
     in.dr.apply(failover(CANONICAL, NAMESPACE, "back", "moved", "cluster1"));
     completes(in.dr, NAMESPACE, "back");

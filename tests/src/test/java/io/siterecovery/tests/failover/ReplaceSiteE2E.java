@@ -126,11 +126,8 @@ class ReplaceSiteE2E {
         .isEmpty();
     assertThat(in.world.apiServer("cluster2").history())
         .filteredOn(entry -> entry.verb().equals("delete"))
-        .noneMatch(
-            entry ->
-                entry
-                    .resource()
-                    .matches("protectiongroups.*|virtualmachines\\..*|persistentvolume.*"));
+        .noneMatch(entry ->
+            entry.resource().matches("protectiongroups.*|virtualmachines\\..*|persistentvolume.*"));
     assertThat(in.world.drbd().doubleUses()).isEmpty();
     assertThat(in.world.drbd().writes().lost()).isEmpty();
   }

@@ -29,10 +29,9 @@ class ResyncLossE2E {
       awaitStatus(in.dr, "{.status.virtualMachines[0].volumes[0].localDisk}", "Inconsistent");
       in.world.powerOff("cluster1");
 
-      eventually(
-          () ->
-              assertThat(pgctl.type("status").text())
-                  .contains("cluster1 is down", VM + "-disk is Inconsistent"));
+      eventually(() ->
+          assertThat(pgctl.type("status").text())
+              .contains("cluster1 is down", VM + "-disk is Inconsistent"));
       Kubectl.Answer forced =
           pgctl.type("failover --all --from cluster1 --emergency --force --yes --accept-loss");
       assertThat(forced.text()).contains(VM + "-disk", "Inconsistent");
@@ -44,11 +43,10 @@ class ResyncLossE2E {
   /** The first increases can arrive with other changes of the site's loss. The last one cannot. */
   private static void awaitGrowthOfDataAtRisk(Kubectl site) {
     Set<String> reported = new HashSet<>();
-    eventually(
-        () -> {
-          reported.add(site.field("pg", VM, NAMESPACE, "{.status.dataAtRisk.bytes}"));
-          assertThat(reported).hasSizeGreaterThan(3);
-        });
+    eventually(() -> {
+      reported.add(site.field("pg", VM, NAMESPACE, "{.status.dataAtRisk.bytes}"));
+      assertThat(reported).hasSizeGreaterThan(3);
+    });
   }
 
   private static void awaitStatus(Kubectl site, String path, String pattern) {

@@ -42,9 +42,8 @@ class ReturningSiteE2E {
     DiskLayout layout = DiskLayout.parse("two-at-dr");
     Map<String, DiskLayout> vms = Map.of(VM, layout, UNPROTECTED, layout);
     try (FailoverWorld in =
-        new FailoverWorld(
-            (folder, home, stop, boot) ->
-                EmbeddedWorld.withLayouts(folder, home, stop, boot, vms))) {
+        new FailoverWorld((folder, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(folder, home, stop, boot, vms))) {
       DrbdHosts drbd = in.world.hosts();
       in.primary.apply(group(CANONICAL, NAMESPACE, GROUP, VM));
       healthy(in.primary, NAMESPACE, GROUP);

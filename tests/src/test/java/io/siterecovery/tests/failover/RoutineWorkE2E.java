@@ -36,16 +36,10 @@ class RoutineWorkE2E {
 
   @RegisterExtension
   static final SharedWorld<FailoverWorld> WORLD =
-      Worlds.ofClass(
-          () ->
-              new FailoverWorld(
-                  (folder, home, stop, boot) ->
-                      EmbeddedWorld.withLayouts(
-                          folder,
-                          home,
-                          stop,
-                          boot,
-                          Map.of("db", DiskLayout.parse("tiebreaker-third")))));
+      Worlds.ofClass(() ->
+          new FailoverWorld((folder, home, stop, boot) ->
+              EmbeddedWorld.withLayouts(
+                  folder, home, stop, boot, Map.of("db", DiskLayout.parse("tiebreaker-third")))));
 
   private final FailoverWorld in;
   private final PgctlPrompt pgctl;
@@ -127,7 +121,8 @@ class RoutineWorkE2E {
         """
         [{"op": "add", "path": "/spec/dataVolumeTemplates/-", "value": %1$s},
          {"op": "add", "path": "/spec/template/spec/volumes/-",
-          "value": {"name": "%2$s", "dataVolume": {"name": "%2$s", "hotpluggable": true}}}]"""
+          "value": {"name": "%2$s", "dataVolume": {"name": "%2$s", "hotpluggable": true}}}]\
+        """
             .formatted(dataVolume(disk, "", "{\"blank\": {}}"), disk));
     has(in.primary, "datavolume/" + disk, "{.status.phase}", "ImportInProgress");
     has(
@@ -160,13 +155,12 @@ class RoutineWorkE2E {
     var shown = new CompletableFuture<Void>();
     in.world
         .linstor()
-        .setListener(
-            (stage, _) -> {
-              if (stage == Stage.SUSPENDED) {
-                suspended.complete(null);
-                shown.join();
-              }
-            });
+        .setListener((stage, _) -> {
+          if (stage == Stage.SUSPENDED) {
+            suspended.complete(null);
+            shown.join();
+          }
+        });
     try {
       patch(
           in.primary,
@@ -254,7 +248,8 @@ class RoutineWorkE2E {
         "vm/web",
         """
         [{"op": "add", "path": "/spec/template/spec/volumes/-",
-          "value": {"name": "tools", "containerDisk": {"image": "tools"}}}]""");
+          "value": {"name": "tools", "containerDisk": {"image": "tools"}}}]\
+        """);
     has(in.primary, "vm/web", VOLUMES, "tools");
     assertThat(
             in.primary.field(
@@ -274,9 +269,10 @@ class RoutineWorkE2E {
 
   private static String dataVolume(String name, String annotations, String source) {
     return """
-      {"metadata": {"name": "%s", "annotations": {"%s": "held"%s}},
-       "spec": {"source": %s,
-                "storage": {"storageClassName": "linstor-geo", "resources": {"requests": {"storage": "1Gi"}}}}}"""
+    {"metadata": {"name": "%s", "annotations": {"%s": "held"%s}},
+     "spec": {"source": %s,
+              "storage": {"storageClassName": "linstor-geo", "resources": {"requests": {"storage": "1Gi"}}}}}\
+    """
         .formatted(name, WorkloadPlayers.POPULATION, annotations, source);
   }
 
@@ -287,7 +283,8 @@ class RoutineWorkE2E {
          "metadata": {"name": "%1$s", "namespace": "production"},
          "spec": {"runStrategy": "Always", "dataVolumeTemplates": [%2$s],
                   "template": {"spec": {"domain": {"resources": {"requests": {"memory": "1Gi"}}},
-                                        "volumes": [{"name": "root", "dataVolume": {"name": "%1$s-root"}}]}}}}"""
+                                        "volumes": [{"name": "root", "dataVolume": {"name": "%1$s-root"}}]}}}}\
+        """
             .formatted(name, root));
   }
 
@@ -348,11 +345,9 @@ class RoutineWorkE2E {
   private static void has(Kubectl site, String object, String path, String... texts) {
     await(object)
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        site.run("get", object, "-n", NAMESPACE, "-o", "jsonpath=" + path).text())
-                    .contains(texts));
+        .untilAsserted(() ->
+            assertThat(site.run("get", object, "-n", NAMESPACE, "-o", "jsonpath=" + path).text())
+                .contains(texts));
   }
 
   private static void patch(Kubectl site, String object, String operations) {

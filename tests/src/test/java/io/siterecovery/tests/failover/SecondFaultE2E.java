@@ -133,16 +133,15 @@ class SecondFaultE2E {
     // Only a token can be revoked. The control plane uses it once it guards the fence with it.
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                in.dr
-                    .ok(
-                        "get",
-                        "validatingadmissionpolicy",
-                        "site-recovery-fence-guard-prod",
-                        "-o",
-                        "yaml")
-                    .contains("siterecovery-control-plane"));
+        .until(() ->
+            in.dr
+                .ok(
+                    "get",
+                    "validatingadmissionpolicy",
+                    "site-recovery-fence-guard-prod",
+                    "-o",
+                    "yaml")
+                .contains("siterecovery-control-plane"));
     in.dr.ok("delete", "serviceaccount", "siterecovery-control-plane", "-n", "site-recovery");
 
     awaitZone("DrCredentialAccepted", "False");
@@ -151,11 +150,9 @@ class SecondFaultE2E {
         .isEqualTo("Unknown");
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(metrics())
-                    .contains(
-                        "site_recovery_credential_rejected{site=\"dr\",tenant=\"prod\"} 1.0"));
+        .untilAsserted(() ->
+            assertThat(metrics())
+                .contains("site_recovery_credential_rejected{site=\"dr\",tenant=\"prod\"} 1.0"));
     assertThat(pgctl.type("failover shop -n production --yes").text())
         .contains("cluster2 rejects the control plane's credential (HTTP 401")
         .doesNotContain("quorum");
@@ -202,21 +199,19 @@ class SecondFaultE2E {
     follow("pgctl unfreeze");
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.dr.ok("get", "validatingadmissionpolicybinding", "-o", "name"))
-                    .contains(
-                        "site-recovery-fence-prod",
-                        "site-recovery-fence-guard-prod",
-                        "site-recovery-members-prod"));
+        .untilAsserted(() ->
+            assertThat(in.dr.ok("get", "validatingadmissionpolicybinding", "-o", "name"))
+                .contains(
+                    "site-recovery-fence-prod",
+                    "site-recovery-fence-guard-prod",
+                    "site-recovery-members-prod"));
     assertRunning(in.dr, "db", "app");
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.dr.ok("get", "ns", NS, "-o", "yaml"))
-                    .contains(StartGuard.vmsKey("prod") + ": app,archive,db,spare")
-                    .doesNotContain("earlier"));
+        .untilAsserted(() ->
+            assertThat(in.dr.ok("get", "ns", NS, "-o", "yaml"))
+                .contains(StartGuard.vmsKey("prod") + ": app,archive,db,spare")
+                .doesNotContain("earlier"));
 
     in.world.powerOn("cluster1");
     awaitCondition(in.dr, "pg", "shop", NS, "ReadyForFailover", "True");
@@ -257,10 +252,9 @@ class SecondFaultE2E {
     in.dr.apply(FailoverWorld.failover(CANONICAL, NS, "without-kafka", "shop", "dr"));
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.dr.field("failover", "without-kafka", NS, "{.status.message}"))
-                    .contains("Kafka is unavailable"));
+        .untilAsserted(() ->
+            assertThat(in.dr.field("failover", "without-kafka", NS, "{.status.message}"))
+                .contains("Kafka is unavailable"));
     in.dr.ok("delete", "failover", "without-kafka", "-n", NS);
     assertRunning(in.primary, "db", "app");
 

@@ -43,14 +43,12 @@ class SharedSiteStatusE2E {
   @BeforeEach
   void start() throws IOException {
     Map<String, DiskLayout> layouts = new LinkedHashMap<>();
-    VMS.forEach(
-        vm ->
-            layouts.put(
-                vm, DiskLayout.parse(vm.equals("async") ? "two-at-dr+protocol-a" : "two-at-dr")));
+    VMS.forEach(vm ->
+        layouts.put(
+            vm, DiskLayout.parse(vm.equals("async") ? "two-at-dr+protocol-a" : "two-at-dr")));
     in =
-        new FailoverWorld(
-            (state, home, stop, boot) ->
-                EmbeddedWorld.withLayouts(state, home, stop, boot, layouts));
+        new FailoverWorld((state, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(state, home, stop, boot, layouts));
     for (String vm : VMS) {
       String namespace = vm.startsWith("staging/") ? "staging" : NAMESPACE;
       String name = vm.replace("staging/", "");
@@ -93,7 +91,8 @@ class SharedSiteStatusE2E {
         "--type=merge",
         "-p",
         """
-    {"status": {"conditions": [{"type": "Paused", "status": "True", "reason": "PausedIOError"}]}}""");
+        {"status": {"conditions": [{"type": "Paused", "status": "True", "reason": "PausedIOError"}]}}\
+        """);
     views.expect("a guest is paused", 3, "CannotWrite", "CannotWrite");
     views.follow("failover shop -n production --to cluster2 --emergency");
     views.expect("it runs at the other site", 4, "");
@@ -142,11 +141,11 @@ class SharedSiteStatusE2E {
     String node = hostOf("async");
     in.primary.apply(
         """
-   apiVersion: kubevirt.io/v1
-   kind: VirtualMachineInstanceMigration
-   metadata: {name: join, namespace: production}
-   spec: {vmiName: shop}
-   """);
+        apiVersion: kubevirt.io/v1
+        kind: VirtualMachineInstanceMigration
+        metadata: {name: join, namespace: production}
+        spec: {vmiName: shop}
+        """);
     await().atMost(FailoverWorld.TIMEOUT).until(() -> hostOf("shop"), node::equals);
     views.expect("a VM has migrated", 4, "");
     in.world.powerOffNode(node);
@@ -237,10 +236,8 @@ class SharedSiteStatusE2E {
   private void awaitReady() {
     await()
         .atMost(FailoverWorld.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(views.status().findValuesAsText("readyForFailover"))
-                    .containsOnly("Ready"));
+        .untilAsserted(() ->
+            assertThat(views.status().findValuesAsText("readyForFailover")).containsOnly("Ready"));
   }
 
   private String hostOf(String vm) {

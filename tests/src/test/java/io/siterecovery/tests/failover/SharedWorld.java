@@ -82,13 +82,12 @@ final class SharedWorld<W extends AutoCloseable>
           needsUnused && slot.user != null
               ? Optional.of("another class has used the last one")
               : violation(runningOrNew(slot));
-      violation.ifPresent(
-          reason -> {
-            System.out.printf(
-                "%s gets a new world, because %s%n",
-                context.getRequiredTestClass().getSimpleName(), reason);
-            slot.close();
-          });
+      violation.ifPresent(reason -> {
+        System.out.printf(
+            "%s gets a new world, because %s%n",
+            context.getRequiredTestClass().getSimpleName(), reason);
+        slot.close();
+      });
     }
     W world = runningOrNew(slot);
     slot.user = this;

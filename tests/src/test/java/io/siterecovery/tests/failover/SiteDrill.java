@@ -68,13 +68,12 @@ final class SiteDrill implements AutoCloseable {
             .collect(Collectors.joining("---\n")));
     resources.replaceAll(
         (vm, _) -> in.primary.field("pvc", vm + "-disk", NAMESPACE, "{.spec.volumeName}"));
-    eventually(
-        () -> {
-          assertThat(running(in.primary)).containsAll(resources.keySet());
-          assertThat(groups(in.primary).values())
-              .extracting(g -> condition(g, "ReadyForFailover").path("status").asText())
-              .containsOnly("True");
-        });
+    eventually(() -> {
+      assertThat(running(in.primary)).containsAll(resources.keySet());
+      assertThat(groups(in.primary).values())
+          .extracting(g -> condition(g, "ReadyForFailover").path("status").asText())
+          .containsOnly("True");
+    });
   }
 
   /** The DRBD resource of a VM's disk. */
@@ -109,21 +108,17 @@ final class SiteDrill implements AutoCloseable {
                 site -> Stream.of(1, 2, 3).map(node -> "cluster%d-node%d".formatted(site, node)))
             .toList();
     return nodes.stream()
-        .mapToLong(
-            node ->
-                drbd.openOn(node).stream()
-                    .filter(resource -> drbd.canWrite(node, resource))
-                    .count())
+        .mapToLong(node ->
+            drbd.openOn(node).stream().filter(resource -> drbd.canWrite(node, resource)).count())
         .sum();
   }
 
   private List<String> nextSteps() {
     String[] status = {""};
-    eventually(
-        () -> {
-          status[0] = pgctl.type("status").text();
-          assertThat(status[0]).containsPattern(NEXT_STEP);
-        });
+    eventually(() -> {
+      status[0] = pgctl.type("status").text();
+      assertThat(status[0]).containsPattern(NEXT_STEP);
+    });
     note("status", status[0]);
     return NEXT_STEP.matcher(status[0]).results().map(step -> step.group(1)).toList();
   }

@@ -53,23 +53,22 @@ record SiteManagerPage(EmbeddedWorld.Page page, Map<String, String> tokens) {
   /** Checks each role with each route and deployment. Returns the deviations, one line each. */
   List<String> faults() {
     List<String> faults = new ArrayList<>();
-    tokens.forEach(
-        (role, token) -> {
-          String cookie = logIn(token);
-          if (token.isEmpty() != cookie.isEmpty()) {
-            faults.add(role + ": cookie '" + cookie + "'");
-          }
-          for (String deployment : List.of("prod", "staging", "absent")) {
-            // As in a browser, the feed stays open. Without a viewer, the server soon drops its
-            // state.
-            try (InputStream _ =
-                send("GET", "/" + deployment + "/feed", "", cookie, page.url()).body()) {
-              ask(role, cookie, deployment, faults);
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          }
-        });
+    tokens.forEach((role, token) -> {
+      String cookie = logIn(token);
+      if (token.isEmpty() != cookie.isEmpty()) {
+        faults.add(role + ": cookie '" + cookie + "'");
+      }
+      for (String deployment : List.of("prod", "staging", "absent")) {
+        // As in a browser, the feed stays open. Without a viewer, the server soon drops its
+        // state.
+        try (InputStream _ =
+            send("GET", "/" + deployment + "/feed", "", cookie, page.url()).body()) {
+          ask(role, cookie, deployment, faults);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    });
     String cookie = logIn(tokens.getOrDefault("operator", ""));
     for (String origin : List.of("", "null", "https://elsewhere.example", page.url() + "0")) {
       int code = send("POST", "/prod/failovers", ORDER, cookie, origin).statusCode();

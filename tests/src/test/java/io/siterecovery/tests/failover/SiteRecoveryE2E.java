@@ -168,19 +168,18 @@ class SiteRecoveryE2E {
     await()
         .atMost(TIMEOUT)
         .pollInSameThread()
-        .untilAsserted(
-            () -> {
-              String status = pgctl.type("status").text();
-              Optional<String> next =
-                  NEXT_STEP.matcher(status).results().map(step -> step.group(1)).findFirst();
-              if (next.isPresent() && typed.size() < 3) {
-                String message = pgctl.confirm(next.get()).text();
-                transcript.append(
-                    "$ pgctl status\n%s$ pgctl %s\n%s".formatted(status, next.get(), message));
-                typed.add(next.get().replaceFirst("^(plan approve) .*", "$1"));
-              }
-              assertThat(runningAtDr()).as("%s%s", transcript, status).hasSize(7);
-            });
+        .untilAsserted(() -> {
+          String status = pgctl.type("status").text();
+          Optional<String> next =
+              NEXT_STEP.matcher(status).results().map(step -> step.group(1)).findFirst();
+          if (next.isPresent() && typed.size() < 3) {
+            String message = pgctl.confirm(next.get()).text();
+            transcript.append(
+                "$ pgctl status\n%s$ pgctl %s\n%s".formatted(status, next.get(), message));
+            typed.add(next.get().replaceFirst("^(plan approve) .*", "$1"));
+          }
+          assertThat(runningAtDr()).as("%s%s", transcript, status).hasSize(7);
+        });
     assertThat(lastStart(DATA)).as("%s", transcript).isLessThan(firstStart(APP));
     assertThat(lastStart(APP)).as("%s", transcript).isLessThan(firstStart(WEB));
     assertThat(starts(WITHOUT_PLAN)).hasSize(1);

@@ -128,7 +128,8 @@ class SnapshotScheduleE2E {
     String addDisk =
         """
         [{"op": "add", "path": "/spec/template/spec/volumes/-",
-          "value": {"name": "new", "persistentVolumeClaim": {"claimName": "unbound"}}}]""";
+          "value": {"name": "new", "persistentVolumeClaim": {"claimName": "unbound"}}}]\
+        """;
     in.primary.ok("patch", "vm", "pending", "-n", NAMESPACE, "--type=json", "-p", addDisk);
     in.primary.apply(
         """

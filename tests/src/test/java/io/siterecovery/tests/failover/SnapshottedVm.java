@@ -30,10 +30,9 @@ record SnapshottedVm(FailoverWorld in, String name) {
       new SharedWorld.Kind<>(FailoverWorld.class, SnapshottedVm::world, _ -> {});
 
   static FailoverWorld world() {
-    return new FailoverWorld(
-        (folder, home, stop, boot) ->
-            EmbeddedWorld.withLayouts(
-                folder, home, stop, boot, Map.of("spare", DiskLayout.parse("no-quorum"))));
+    return new FailoverWorld((folder, home, stop, boot) ->
+        EmbeddedWorld.withLayouts(
+            folder, home, stop, boot, Map.of("spare", DiskLayout.parse("no-quorum"))));
   }
 
   static SnapshottedVm protect(FailoverWorld in, String name, String layout) {
@@ -141,14 +140,13 @@ record SnapshottedVm(FailoverWorld in, String name) {
   void awaitReady(Kubectl active) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(claim(in.dr)).isEqualTo(claim(in.primary));
-              assertThat(status(active, "{.status.virtualMachines[0].volumes[*].pvc}").split(" "))
-                  .containsExactlyInAnyOrder(
-                      active.field("vm", name, NAMESPACE, "{.spec..claimName}").split(" "));
-              assertThat(condition(active, "ReadyForFailover")).startsWith("Ready:");
-            });
+        .untilAsserted(() -> {
+          assertThat(claim(in.dr)).isEqualTo(claim(in.primary));
+          assertThat(status(active, "{.status.virtualMachines[0].volumes[*].pvc}").split(" "))
+              .containsExactlyInAnyOrder(
+                  active.field("vm", name, NAMESPACE, "{.spec..claimName}").split(" "));
+          assertThat(condition(active, "ReadyForFailover")).startsWith("Ready:");
+        });
   }
 
   void failOver(Kubectl from, Kubectl to) {

@@ -81,9 +81,8 @@ public @interface Stepwise {
       Stream.of(
               methods(context, BeforeEach.class), List.of(step), methods(context, AfterEach.class))
           .flatMap(List::stream)
-          .forEach(
-              method ->
-                  context.getExecutableInvoker().invoke(method, context.getRequiredTestInstance()));
+          .forEach(method ->
+              context.getExecutableInvoker().invoke(method, context.getRequiredTestInstance()));
     }
 
     private static int position(Method step) {

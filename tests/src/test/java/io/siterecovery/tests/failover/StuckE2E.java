@@ -209,12 +209,11 @@ class StuckE2E {
             + " {.reason}{end}";
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(field(cluster, "pg", GROUP, states))
-                    .startsWith("mixed, ")
-                    .contains(STUCK + " " + stuck)
-                    .doesNotContain(OTHER + " " + stuck));
+        .untilAsserted(() ->
+            assertThat(field(cluster, "pg", GROUP, states))
+                .startsWith("mixed, ")
+                .contains(STUCK + " " + stuck)
+                .doesNotContain(OTHER + " " + stuck));
   }
 
   /** An order to the DR site with a shorter limit for one step. */

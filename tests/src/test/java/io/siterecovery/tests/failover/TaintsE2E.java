@@ -59,9 +59,8 @@ class TaintsE2E {
       assertThat(condition(in, "away", "TaintsRemoved")).isEqualTo(LOST + " on " + NODE);
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(events(in, "away")).contains("removed taint " + LOST + " on " + NODE));
+          .untilAsserted(() ->
+              assertThat(events(in, "away")).contains("removed taint " + LOST + " on " + NODE));
 
       awaitTaint(in);
       othersAreInTheWay(in);

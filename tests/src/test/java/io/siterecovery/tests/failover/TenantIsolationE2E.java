@@ -170,17 +170,15 @@ class TenantIsolationE2E {
     int port =
         vertx
             .createNetServer()
-            .connectHandler(
-                caller -> {
-                  caller.pause();
-                  client
-                      .connect(target, "127.0.0.1")
-                      .onSuccess(
-                          cluster -> {
-                            caller.pipeTo(cluster);
-                            cluster.pipeTo(caller);
-                          });
-                })
+            .connectHandler(caller -> {
+              caller.pause();
+              client
+                  .connect(target, "127.0.0.1")
+                  .onSuccess(cluster -> {
+                    caller.pipeTo(cluster);
+                    cluster.pipeTo(caller);
+                  });
+            })
             .listen(0, "127.0.0.1")
             .await()
             .actualPort();

@@ -80,10 +80,9 @@ class TestFailoverE2E {
     assertThat(in.world.linstor().leftovers()).isEmpty();
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(in.quorum.ok("get", "events", "-A"))
-                    .contains("Deleted LINSTOR snapshot", "Deleted LINSTOR resource definition"));
+        .untilAsserted(() ->
+            assertThat(in.quorum.ok("get", "events", "-A"))
+                .contains("Deleted LINSTOR snapshot", "Deleted LINSTOR resource definition"));
   }
 
   @Test

@@ -58,17 +58,17 @@ class TestNetworksE2E {
 
   private static final String PLAN =
       """
-        apiVersion: siterecovery.trilio.io/v1alpha1
-        kind: RecoveryPlan
-        metadata: {name: shop, namespace: dr-prod}
-        spec:
-          stages:
-            - {name: data, groups: [{namespace: production, name: db}]}
-            - {name: front, groups: [{namespace: production, name: web}]}
-          verify:
-            - {name: database, probe: {vm: production/group-2-vm-1, tcp: {port: 5432}}}
-            - {name: shop, probe: {vm: production/group-1-vm-1, http: {port: 80}}}
-        """;
+      apiVersion: siterecovery.trilio.io/v1alpha1
+      kind: RecoveryPlan
+      metadata: {name: shop, namespace: dr-prod}
+      spec:
+        stages:
+          - {name: data, groups: [{namespace: production, name: db}]}
+          - {name: front, groups: [{namespace: production, name: web}]}
+        verify:
+          - {name: database, probe: {vm: production/group-2-vm-1, tcp: {port: 5432}}}
+          - {name: shop, probe: {vm: production/group-1-vm-1, http: {port: 80}}}
+      """;
 
   @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.ofClass(2, 1);
 
@@ -171,9 +171,8 @@ class TestNetworksE2E {
     String test = "{.items[?(@.spec.probeAddresses)].status['removedAt','message']}";
     await()
         .atMost(TIMEOUT.multipliedBy(2))
-        .until(
-            () ->
-                !onQuorum("recoveryruns", run).isBlank() && onQuorum("tfo", test).startsWith("2"));
+        .until(() ->
+            !onQuorum("recoveryruns", run).isBlank() && onQuorum("tfo", test).startsWith("2"));
 
     assertThat(onQuorum("recoveryruns", run)).isEqualTo("Verified");
     assertThat(onQuorum("tfo", test)).contains("1 of 1 probes passed", "kept networks");
@@ -216,15 +215,14 @@ class TestNetworksE2E {
                 "delete namespaces"));
     standby
         .faults()
-        .evaluatedBy(
-            (_, verb, resource) -> {
-              if ((verb + " " + resource).equals(steps.peek())) {
-                steps.remove();
-                ProcessHandle.of(in.world.controlPlane().pid())
-                    .ifPresent(ProcessHandle::destroyForcibly);
-              }
-              return null;
-            });
+        .evaluatedBy((_, verb, resource) -> {
+          if ((verb + " " + resource).equals(steps.peek())) {
+            steps.remove();
+            ProcessHandle.of(in.world.controlPlane().pid())
+                .ifPresent(ProcessHandle::destroyForcibly);
+          }
+          return null;
+        });
 
     in.dr.apply(TEST);
 

@@ -83,11 +83,8 @@ class TwoClustersE2E {
       // The object at the active site outlives its original, and ends the group.
       await()
           .atMost(TIMEOUT)
-          .until(
-              () ->
-                  !in.dr
-                      .field("pg", "shop", NAMESPACE, "{.metadata.annotations}")
-                      .contains("copy-of"));
+          .until(() ->
+              !in.dr.field("pg", "shop", NAMESPACE, "{.metadata.annotations}").contains("copy-of"));
       in.dr.ok("delete", "pg", "shop", "-n", NAMESPACE, "--timeout=60s");
       in.quorum.ok("wait", "--for=delete", "protect/protect-shop", "-n", QUORUM, "--timeout=300s");
       assertThat(ProtectedVms.claim(in.dr, "shop")).isEqualTo("shop-disk-backing");

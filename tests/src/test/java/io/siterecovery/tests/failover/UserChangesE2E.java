@@ -97,15 +97,14 @@ class UserChangesE2E {
         .doesNotContain("configmap/own");
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        in.dr.ok(
-                            "get", "events", "-n", NAMESPACE, "-o", "jsonpath={.items[*].message}"))
-                    .contains(
-                        "Deleted ConfigMap production/own on cluster2",
-                        "Deleted PersistentVolumeClaim production/" + vm + "-disk",
-                        "Deleted VirtualMachine production/" + vm));
+        .untilAsserted(() ->
+            assertThat(
+                    in.dr.ok(
+                        "get", "events", "-n", NAMESPACE, "-o", "jsonpath={.items[*].message}"))
+                .contains(
+                    "Deleted ConfigMap production/own on cluster2",
+                    "Deleted PersistentVolumeClaim production/" + vm + "-disk",
+                    "Deleted VirtualMachine production/" + vm));
   }
 
   private void mount(String vm, String... configMaps) {

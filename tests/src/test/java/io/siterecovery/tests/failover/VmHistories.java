@@ -79,13 +79,12 @@ final class VmHistories {
       String written =
           entry.object().path("metadata").path("annotations").path(ApiGroups.CLAIM).asText();
       FencingToken.parse(written)
-          .ifPresent(
-              token -> {
-                FencingToken before = highest.put(shown(entry), token);
-                if (before != null && before.isHigherThan(token)) {
-                  older.add(site.name() + ": " + shown(entry) + " " + token);
-                }
-              });
+          .ifPresent(token -> {
+            FencingToken before = highest.put(shown(entry), token);
+            if (before != null && before.isHigherThan(token)) {
+              older.add(site.name() + ": " + shown(entry) + " " + token);
+            }
+          });
     }
     return older;
   }
@@ -94,10 +93,9 @@ final class VmHistories {
   static List<String> neverDone(KubernetesApiServer site) {
     return site.history().stream()
         .filter(VmHistories::isOurs)
-        .filter(
-            e ->
-                e.resource().equals("nodes")
-                    || (KEPT.contains(e.resource()) && e.verb().equals("delete")))
+        .filter(e ->
+            e.resource().equals("nodes")
+                || (KEPT.contains(e.resource()) && e.verb().equals("delete")))
         .map(e -> site.name() + ": " + e.user() + " " + e.verb() + " " + shown(e))
         .toList();
   }
@@ -125,12 +123,11 @@ final class VmHistories {
       HistoryEntry vm, KubernetesApiServer site, List<HistoryEntry> ownerships) {
     String token = vm.object().path("metadata").path("annotations").path(ApiGroups.CLAIM).asText();
     return FencingToken.parse(token)
-        .flatMap(
-            c ->
-                ownerships.stream()
-                    .filter(o -> o.name().equals(c.group()))
-                    .filter(o -> o.nanoTime() <= vm.nanoTime())
-                    .reduce((_, later) -> later))
+        .flatMap(c ->
+            ownerships.stream()
+                .filter(o -> o.name().equals(c.group()))
+                .filter(o -> o.nanoTime() <= vm.nanoTime())
+                .reduce((_, later) -> later))
         .filter(o -> o.object().at("/spec/holder/at").asText().equals(site.name()))
         .isPresent();
   }

@@ -35,11 +35,9 @@ final class Worlds {
 
   /** The same, with VMs {@code group-<n>-vm-<k>} that start and stop at once. */
   static SharedWorld<FailoverWorld> ofClass(int groups, int vmsPerGroup) {
-    return ofClass(
-        () ->
-            new FailoverWorld(
-                (folder, home, _, _) ->
-                    EmbeddedWorld.withGroups(folder, home, Optional.empty(), groups, vmsPerGroup)));
+    return ofClass(() ->
+        new FailoverWorld((folder, home, _, _) ->
+            EmbeddedWorld.withGroups(folder, home, Optional.empty(), groups, vmsPerGroup)));
   }
 
   /** These VMs have not failed over, and are either unprotected or exactly this group. */

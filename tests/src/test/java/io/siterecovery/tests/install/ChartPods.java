@@ -215,18 +215,17 @@ final class ChartPods implements AutoCloseable {
     int replicas = deployment.getSpec().getReplicas();
     client
         .resource(deployment)
-        .editStatus(
-            now -> {
-              now.setStatus(
-                  new DeploymentStatusBuilder()
-                      .withObservedGeneration(deployment.getMetadata().getGeneration())
-                      .withReplicas(replicas)
-                      .withUpdatedReplicas(replicas)
-                      .withReadyReplicas(replicas)
-                      .withAvailableReplicas(replicas)
-                      .build());
-              return now;
-            });
+        .editStatus(now -> {
+          now.setStatus(
+              new DeploymentStatusBuilder()
+                  .withObservedGeneration(deployment.getMetadata().getGeneration())
+                  .withReplicas(replicas)
+                  .withUpdatedReplicas(replicas)
+                  .withReadyReplicas(replicas)
+                  .withAvailableReplicas(replicas)
+                  .build());
+          return now;
+        });
   }
 
   static KubernetesClient client(TestCluster server) {
@@ -248,19 +247,18 @@ final class ChartPods implements AutoCloseable {
     int count = running(key(set)).size();
     client
         .resource(set)
-        .editStatus(
-            now -> {
-              now.setStatus(
-                  new DaemonSetStatusBuilder()
-                      .withObservedGeneration(set.getMetadata().getGeneration())
-                      .withDesiredNumberScheduled(count)
-                      .withCurrentNumberScheduled(count)
-                      .withNumberMisscheduled(0)
-                      .withNumberReady(count)
-                      .withNumberAvailable(count)
-                      .build());
-              return now;
-            });
+        .editStatus(now -> {
+          now.setStatus(
+              new DaemonSetStatusBuilder()
+                  .withObservedGeneration(set.getMetadata().getGeneration())
+                  .withDesiredNumberScheduled(count)
+                  .withCurrentNumberScheduled(count)
+                  .withNumberMisscheduled(0)
+                  .withNumberReady(count)
+                  .withNumberAvailable(count)
+                  .build());
+          return now;
+        });
   }
 
   /** Stops the oldest pods until this number is left. */

@@ -71,18 +71,17 @@ final class ChartServices implements AutoCloseable {
     if (server instanceof RealCluster real) {
       vertx
           .createHttpServer()
-          .requestHandler(
-              request -> {
-                String[] target = request.uri().split(":", 2);
-                int port = Integer.parseInt(target[1]);
-                Future<NetSocket> pod =
-                    port == KUBELET_PORT
-                        ? connections.connect(logPort, "127.0.0.1")
-                        : connections.connect(port, onLoopback(target[0]));
-                pod.compose(_ -> request.toNetSocket())
-                    .onSuccess(socket -> relay(socket, pod.result()))
-                    .onFailure(_ -> request.connection().close());
-              })
+          .requestHandler(request -> {
+            String[] target = request.uri().split(":", 2);
+            int port = Integer.parseInt(target[1]);
+            Future<NetSocket> pod =
+                port == KUBELET_PORT
+                    ? connections.connect(logPort, "127.0.0.1")
+                    : connections.connect(port, onLoopback(target[0]));
+            pod.compose(_ -> request.toNetSocket())
+                .onSuccess(socket -> relay(socket, pod.result()))
+                .onFailure(_ -> request.connection().close());
+          })
           .listen(SocketAddress.domainSocketAddress(real.podNetwork().toString()))
           .await();
     }
@@ -139,14 +138,12 @@ final class ChartServices implements AutoCloseable {
 
   private void forwardPort(HttpServerRequest request) {
     ready.stream()
-        .filter(
-            pod ->
-                request
-                    .path()
-                    .equals(
-                        "/portForward/%s/%s"
-                            .formatted(
-                                pod.getMetadata().getNamespace(), pod.getMetadata().getName())))
+        .filter(pod ->
+            request
+                .path()
+                .equals(
+                    "/portForward/%s/%s"
+                        .formatted(pod.getMetadata().getNamespace(), pod.getMetadata().getName())))
         .findFirst()
         .ifPresentOrElse(
             pod ->
@@ -169,14 +166,12 @@ final class ChartServices implements AutoCloseable {
   /** The names that a pod of this namespace resolves, each as {@code name:address}. */
   synchronized List<String> hosts(String namespace) {
     return services(namespace)
-        .flatMap(
-            service -> {
-              String name = service.getMetadata().getName();
-              String address =
-                  addresses.computeIfAbsent(service.getMetadata().getUid(), _ -> open(service));
-              return Stream.of(name, name + "." + namespace + ".svc")
-                  .map(host -> host + ":" + address);
-            })
+        .flatMap(service -> {
+          String name = service.getMetadata().getName();
+          String address =
+              addresses.computeIfAbsent(service.getMetadata().getUid(), _ -> open(service));
+          return Stream.of(name, name + "." + namespace + ".svc").map(host -> host + ":" + address);
+        })
         .toList();
   }
 
@@ -207,17 +202,16 @@ final class ChartServices implements AutoCloseable {
     if ("LoadBalancer".equals(service.getSpec().getType())) {
       client
           .resource(service)
-          .editStatus(
-              now ->
-                  new ServiceBuilder(now)
-                      .withNewStatus()
-                      .withNewLoadBalancer()
-                      .addNewIngress()
-                      .withIp(address)
-                      .endIngress()
-                      .endLoadBalancer()
-                      .endStatus()
-                      .build());
+          .editStatus(now ->
+              new ServiceBuilder(now)
+                  .withNewStatus()
+                  .withNewLoadBalancer()
+                  .addNewIngress()
+                  .withIp(address)
+                  .endIngress()
+                  .endLoadBalancer()
+                  .endStatus()
+                  .build());
     }
     return address;
   }

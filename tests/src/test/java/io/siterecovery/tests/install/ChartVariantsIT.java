@@ -269,14 +269,13 @@ class ChartVariantsIT {
     assertThat(rendered("site-recovery", values))
         .filteredOn(object -> object.path("kind").asText().equals("Deployment"))
         .hasSize(3)
-        .allSatisfy(
-            deployment ->
-                assertThat(deployment.at("/spec/template/spec/tolerations"))
-                    .map(one -> one.path("key").asText() + " " + one.path("tolerationSeconds"))
-                    .containsExactly(
-                        "node.kubernetes.io/not-ready 15",
-                        "node.kubernetes.io/unreachable 15",
-                        "own "));
+        .allSatisfy(deployment ->
+            assertThat(deployment.at("/spec/template/spec/tolerations"))
+                .map(one -> one.path("key").asText() + " " + one.path("tolerationSeconds"))
+                .containsExactly(
+                    "node.kubernetes.io/not-ready 15",
+                    "node.kubernetes.io/unreachable 15",
+                    "own "));
   }
 
   private static List<String> texts(JsonNode list) {

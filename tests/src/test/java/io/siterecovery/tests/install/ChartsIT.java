@@ -265,15 +265,15 @@ class ChartsIT {
         .kubectl()
         .apply(
             """
-        apiVersion: apiextensions.k8s.io/v1
-        kind: CustomResourceDefinition
-        metadata: {name: clusterversions.config.openshift.io}
-        spec:
-          group: config.openshift.io
-          scope: Cluster
-          names: {kind: ClusterVersion, plural: clusterversions}
-          versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
-        """);
+            apiVersion: apiextensions.k8s.io/v1
+            kind: CustomResourceDefinition
+            metadata: {name: clusterversions.config.openshift.io}
+            spec:
+              group: config.openshift.io
+              scope: Cluster
+              names: {kind: ClusterVersion, plural: clusterversions}
+              versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+            """);
     String preview =
         "helm install it ./charts/site-recovery --dry-run=server | sed -n '/^NOTES:/,$p'";
     assertThat(helm.type(preview)).contains("user workload monitoring is off");

@@ -27,7 +27,8 @@ class DrbdVolumeCrdIT {
       kind: StorageClass
       metadata: {name: linstor-geo}
       provisioner: linstor.csi.linbit.com
-      EOF""";
+      EOF\
+      """;
 
   @Test
   void a_site_with_linstor_gets_it_on_request_and_then_keeps_it(@TempDir Path dir)

@@ -169,17 +169,17 @@ class GitToolsIT {
         folder.resolve("all.yaml"),
         inGit("web", "1")
             + """
-                ---
-                apiVersion: siterecovery.trilio.io/v1alpha1
-                kind: ProtectionGroup
-                metadata: {name: shop, namespace: default}
-                spec: {virtualMachines: [{name: web}]}
-                ---
-                apiVersion: siterecovery.trilio.io/v1alpha1
-                kind: Failover
-                metadata: {name: move, namespace: default}
-                spec: {protectionGroup: shop, targetCluster: dr}
-                """);
+            ---
+            apiVersion: siterecovery.trilio.io/v1alpha1
+            kind: ProtectionGroup
+            metadata: {name: shop, namespace: default}
+            spec: {virtualMachines: [{name: web}]}
+            ---
+            apiVersion: siterecovery.trilio.io/v1alpha1
+            kind: Failover
+            metadata: {name: move, namespace: default}
+            spec: {protectionGroup: shop, targetCluster: dr}
+            """);
     assertThat(cluster.kubectl().out("kustomize", folder.toString()))
         .contains("- name: test-web", "protectionGroup: test-shop");
   }

@@ -44,10 +44,9 @@ class ImageFilesTest {
     assertThat(Files.readAllLines(ROOT.resolve("images").resolve(name).resolve("Containerfile")))
         .filteredOn(line -> line.matches("COPY (?!--from).*"))
         .isNotEmpty()
-        .allMatch(
-            line ->
-                kept.stream()
-                    .filter(one -> one.startsWith("!"))
-                    .anyMatch(one -> line.startsWith("COPY " + one.substring(1))));
+        .allMatch(line ->
+            kept.stream()
+                .filter(one -> one.startsWith("!"))
+                .anyMatch(one -> line.startsWith("COPY " + one.substring(1))));
   }
 }

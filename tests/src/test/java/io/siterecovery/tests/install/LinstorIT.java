@@ -314,21 +314,18 @@ class LinstorIT {
       site.rbac()
           .clusterRoles()
           .withName("siterecovery-control-plane-workload")
-          .edit(
-              role -> {
-                role.getRules().removeIf(rule -> rule.getApiGroups().contains("piraeus.io"));
-                return role;
-              });
+          .edit(role -> {
+            role.getRules().removeIf(rule -> rule.getApiGroups().contains("piraeus.io"));
+            return role;
+          });
     }
     // An API server applies a changed role a moment later.
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(preflight("Active"))
-                    .contains(
-                        "satellites unknown: the LinstorSatellites cannot be listed", "rights ok")
-                    .doesNotContain("failed"));
+        .untilAsserted(() ->
+            assertThat(preflight("Active"))
+                .contains("satellites unknown: the LinstorSatellites cannot be listed", "rights ok")
+                .doesNotContain("failed"));
   }
 
   @Test
@@ -359,11 +356,10 @@ class LinstorIT {
     }
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(preflight("Observing"))
-                    .contains("placement ok", "nodes ok")
-                    .doesNotContain("failed", "tiebreaker", "placement warning"));
+        .untilAsserted(() ->
+            assertThat(preflight("Observing"))
+                .contains("placement ok", "nodes ok")
+                .doesNotContain("failed", "tiebreaker", "placement warning"));
   }
 
   private static void assertTls(String host) throws Exception {
@@ -379,20 +375,19 @@ class LinstorIT {
         .pollInterval(Duration.ofSeconds(1))
         // A CRD is served a moment after its creation.
         .ignoreExceptionsInstanceOf(KubernetesClientException.class)
-        .until(
-            () -> {
-              for (KubernetesClient client : CLIENTS) {
-                new PiraeusPlayer(client).reconcile();
-              }
-              KubernetesClient quorum = CLIENTS.getLast();
-              for (Deployment one :
-                  quorum.apps().deployments().inNamespace("site-recovery").list().getItems()) {
-                if (one.getStatus() == null || one.getStatus().getReadyReplicas() == null) {
-                  ChartPods.reportReady(quorum, one);
-                }
-              }
-              return run.isDone();
-            });
+        .until(() -> {
+          for (KubernetesClient client : CLIENTS) {
+            new PiraeusPlayer(client).reconcile();
+          }
+          KubernetesClient quorum = CLIENTS.getLast();
+          for (Deployment one :
+              quorum.apps().deployments().inNamespace("site-recovery").list().getItems()) {
+            if (one.getStatus() == null || one.getStatus().getReadyReplicas() == null) {
+              ChartPods.reportReady(quorum, one);
+            }
+          }
+          return run.isDone();
+        });
     return run.get();
   }
 

@@ -130,13 +130,13 @@ class OperatorInstallationIT {
 
   private static String creation(String kind, String spec) {
     return """
-        kubectl create --dry-run=server -n shop -f - 2>&1 <<END || true
-        apiVersion: snapshot.kubevirt.io/v1beta1
-        kind: VirtualMachine%s
-        metadata: {name: a}
-        spec: {%s}
-        END
-        """
+    kubectl create --dry-run=server -n shop -f - 2>&1 <<END || true
+    apiVersion: snapshot.kubevirt.io/v1beta1
+    kind: VirtualMachine%s
+    metadata: {name: a}
+    spec: {%s}
+    END
+    """
         .formatted(kind, spec);
   }
 

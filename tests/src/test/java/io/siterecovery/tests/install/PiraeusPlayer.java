@@ -48,7 +48,8 @@ record PiraeusPlayer(KubernetesClient client) {
   private static final String CONDITION =
       """
       {"type": "%s", "status": "%s", "reason": "%s", "message": "%s",
-      "lastTransitionTime": "2026-01-01T00:00:00Z"}""";
+      "lastTransitionTime": "2026-01-01T00:00:00Z"}\
+      """;
 
   /**
    * Stands in for the manifest of a Piraeus release. Its CRDs accept any field, unless {@code
@@ -75,12 +76,13 @@ record PiraeusPlayer(KubernetesClient client) {
 
   static String imageConfig(String images) {
     return """
-        apiVersion: v1
-        kind: ConfigMap
-        metadata: {name: %s, namespace: piraeus-datastore}
-        data:
-          0_piraeus_datastore_images.yaml: |
-        %s"""
+    apiVersion: v1
+    kind: ConfigMap
+    metadata: {name: %s, namespace: piraeus-datastore}
+    data:
+      0_piraeus_datastore_images.yaml: |
+    %s\
+    """
         .formatted(CONFIG, images.indent(4));
   }
 
@@ -113,29 +115,29 @@ record PiraeusPlayer(KubernetesClient client) {
 
   private static String crd(String kind) {
     return """
-        apiVersion: apiextensions.k8s.io/v1
-        kind: CustomResourceDefinition
-        metadata: {name: %2$s.piraeus.io}
-        spec:
-          group: piraeus.io
-          scope: Cluster
-          names: {kind: %1$s, plural: %2$s}
-          versions:
-            - name: v1
-              served: true
-              storage: true
-              subresources: {status: {}}
-              schema:
-                openAPIV3Schema:
+    apiVersion: apiextensions.k8s.io/v1
+    kind: CustomResourceDefinition
+    metadata: {name: %2$s.piraeus.io}
+    spec:
+      group: piraeus.io
+      scope: Cluster
+      names: {kind: %1$s, plural: %2$s}
+      versions:
+        - name: v1
+          served: true
+          storage: true
+          subresources: {status: {}}
+          schema:
+            openAPIV3Schema:
+              type: object
+              properties:
+                status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                spec:
                   type: object
+                  x-kubernetes-preserve-unknown-fields: true
                   properties:
-                    status: {type: object, x-kubernetes-preserve-unknown-fields: true}
-                    spec:
-                      type: object
-                      x-kubernetes-preserve-unknown-fields: true
-                      properties:
-                        affinityController: {type: object, x-kubernetes-preserve-unknown-fields: true}
-        """
+                    affinityController: {type: object, x-kubernetes-preserve-unknown-fields: true}
+    """
         .formatted(kind, plural(kind));
   }
 

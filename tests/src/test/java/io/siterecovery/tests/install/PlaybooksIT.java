@@ -100,7 +100,8 @@ class PlaybooksIT {
         create -f - <<<'{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "satellite",
         "labels": {"app.kubernetes.io/component": "linstor-satellite"}}, "spec": {
         "containers": [{"name": "satellite", "image": "satellite"}], "tolerations": [
-        {"key": "drbd.linbit.com/lost-quorum", "effect": "NoSchedule"}]}}'""");
+        {"key": "drbd.linbit.com/lost-quorum", "effect": "NoSchedule"}]}}'\
+        """);
     String typed =
         printed.replace("dr_cluster=cluster2", "dr_cluster=off")
             + " -e qourum_cluster=cluster3 -e kafka_bootstrap_servers=kafka:9093 -e kafka_address=a:1 -e kafka_ca_secret=ca -e helm_binary="
@@ -156,9 +157,10 @@ class PlaybooksIT {
   /** {@code kubectl create deployment} sends protobuf, which the embedded server cannot read. */
   static String createDeployment(String name) {
     return """
-        create -f - <<<'{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "%s"},
-          "spec": {"selector": {"matchLabels": {"app": "a"}}, "template": {"metadata": {"labels": {"app": "a"}},
-          "spec": {"containers": [{"name": "c", "image": "none"}]}}}}'"""
+    create -f - <<<'{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "%s"},
+      "spec": {"selector": {"matchLabels": {"app": "a"}}, "template": {"metadata": {"labels": {"app": "a"}},
+      "spec": {"containers": [{"name": "c", "image": "none"}]}}}}'\
+    """
         .formatted(name);
   }
 
@@ -176,7 +178,8 @@ class PlaybooksIT {
           site.name(),
           """
           create -f - <<<'{"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass",
-          "metadata": {"name": "%s"}, "provisioner": "ceph.example"}'"""
+          "metadata": {"name": "%s"}, "provisioner": "ceph.example"}'\
+          """
               .formatted(storage));
       // The tenant-manager creates this user for the node agents.
       kubectl(

@@ -102,13 +102,12 @@ abstract class KafkaContract {
       write(producer, "compacted", "goes", null);
       List<List<ConsumerRecord<String, String>>> observed = new ArrayList<>();
       soon()
-          .until(
-              () -> {
-                // A segment is closed and compacted only when the next one begins.
-                write(producer, "compacted", "next", "segment");
-                observed.add(readAll("compacted"));
-                return valuesOf("goes", observed.getLast()).isEmpty();
-              });
+          .until(() -> {
+            // A segment is closed and compacted only when the next one begins.
+            write(producer, "compacted", "next", "segment");
+            observed.add(readAll("compacted"));
+            return valuesOf("goes", observed.getLast()).isEmpty();
+          });
       assertThat(valuesOf("stays", observed.getLast())).containsExactly("value 49");
       // Between the two writes, late readers see the key without a value.
       assertThat(observed)
@@ -241,12 +240,11 @@ abstract class KafkaContract {
     access.allow("site-1.agent", ResourceType.TOPIC, "site-1.", AclOperation.WRITE);
     soon()
         .ignoreExceptions()
-        .until(
-            () -> {
-              try (var producer = producer(agent)) {
-                return write(producer, "site-1.drbd", "key", "value").hasOffset();
-              }
-            });
+        .until(() -> {
+          try (var producer = producer(agent)) {
+            return write(producer, "site-1.drbd", "key", "value").hasOffset();
+          }
+        });
     try (var producer = producer(agent)) {
       assertThatThrownBy(() -> write(producer, "site-11.drbd", "key", "forged"))
           .hasCauseInstanceOf(TopicAuthorizationException.class);
@@ -301,11 +299,10 @@ abstract class KafkaContract {
             .all());
     soon()
         .ignoreExceptions()
-        .until(
-            () ->
-                get(admin.describeTopics(List.of(name)).allTopicNames()).values().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .allMatch(one -> one.leader() != null));
+        .until(() ->
+            get(admin.describeTopics(List.of(name)).allTopicNames()).values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(one -> one.leader() != null));
   }
 
   private Map<String, String> user(String name, String password) throws Exception {

@@ -77,12 +77,11 @@ class BroughtUsersIT {
     Files.writeString(login.resolve("user.key"), manager.keyPem());
     begin(broker.certificates(), "SSL", Map.of("SITE_RECOVERY_KAFKA_LOGIN_DIR", login.toString()));
     soon()
-        .untilAsserted(
-            () ->
-                assertThat(usersCondition())
-                    .contains("\"status\":\"False\"")
-                    .contains("user.crt and user.key")
-                    .contains("dr-prod/kafka-reader"));
+        .untilAsserted(() ->
+            assertThat(usersCondition())
+                .contains("\"status\":\"False\"")
+                .contains("user.crt and user.key")
+                .contains("dr-prod/kafka-reader"));
     Map<String, String> secret = secret("kafka-reader");
     assertThat(secret)
         .containsEntry("security.protocol", "SSL")

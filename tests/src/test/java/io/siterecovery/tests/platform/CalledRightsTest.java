@@ -64,18 +64,17 @@ class CalledRightsTest {
     site.put("kubevirt.io/kubevirts", Set.of("get", "list"));
     Map<Call, Set<String>> calls = calls("io.siterecovery.failover", "io.siterecovery.watchers");
     assertThat(calls).hasSizeGreaterThan(50);
-    calls.forEach(
-        (call, locations) -> {
-          Set<String> there = quorum.getOrDefault(call.resource(), Set.of());
-          Set<String> here = site.getOrDefault(call.resource(), Set.of());
-          boolean allowed =
-              switch (call.client()) {
-                case "quorum" -> there.contains(call.verb());
-                case "cluster" -> here.contains(call.verb());
-                default -> there.contains(call.verb()) || here.contains(call.verb());
-              };
-          assertThat(allowed).as("%s, by %s", call, locations).isTrue();
-        });
+    calls.forEach((call, locations) -> {
+      Set<String> there = quorum.getOrDefault(call.resource(), Set.of());
+      Set<String> here = site.getOrDefault(call.resource(), Set.of());
+      boolean allowed =
+          switch (call.client()) {
+            case "quorum" -> there.contains(call.verb());
+            case "cluster" -> here.contains(call.verb());
+            default -> there.contains(call.verb()) || here.contains(call.verb());
+          };
+      assertThat(allowed).as("%s, by %s", call, locations).isTrue();
+    });
   }
 
   /** The classes that make each call. */

@@ -50,10 +50,9 @@ class DrbdRouterIT extends WatchersScene {
 
     state(site, "n1", "pvc-2");
     soon()
-        .until(
-            () ->
-                ((RoutedDrbdState) staging.latest().get("cluster1/n1/pvc-2")).state().sequence()
-                    == sequence);
+        .until(() ->
+            ((RoutedDrbdState) staging.latest().get("cluster1/n1/pvc-2")).state().sequence()
+                == sequence);
     get(world.onPrimary.delete(ResourceKind.PERSISTENT_VOLUME, "", "pvc-2", null));
     soon().until(() -> !staging.latest().containsKey("cluster1/n1/pvc-2"));
     get(
@@ -82,12 +81,11 @@ class DrbdRouterIT extends WatchersScene {
 
     get(world.onQuorum.delete(ResourceKind.PROTECTION_ZONE, "dr-prod", "prod", null));
     soon()
-        .until(
-            () -> {
-              state(site, "n1", "pvc-1");
-              heartbeat(site, "n1");
-              return heartbeatOf(staging) > heartbeatOf(prod) + 20;
-            });
+        .until(() -> {
+          state(site, "n1", "pvc-1");
+          heartbeat(site, "n1");
+          return heartbeatOf(staging) > heartbeatOf(prod) + 20;
+        });
   }
 
   @Test

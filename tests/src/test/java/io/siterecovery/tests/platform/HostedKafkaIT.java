@@ -116,12 +116,11 @@ class HostedKafkaIT {
     Set<String> names = new HashSet<>(resources.names());
     names.add(KafkaResources.userNamed(user));
     assertThat(on(() -> access.missing(names))).contains("topic dr-prod.operations");
-    on(
-        () -> {
-          access.ensure(resources);
-          access.ensure(KafkaResources.ofPlatform());
-          return true;
-        });
+    on(() -> {
+      access.ensure(resources);
+      access.ensure(KafkaResources.ofPlatform());
+      return true;
+    });
     // Resources that the brokers do not show must not count as lost, because they would be
     // created again forever.
     soon().until(() -> on(() -> access.missing(names)).isEmpty());
@@ -131,11 +130,10 @@ class HostedKafkaIT {
     assertThat(access.users().canCreate(credential)).isFalse();
     kafka.createUser(user, "secret");
     assertThat(on(() -> access.users().ensure(credential))).isTrue();
-    on(
-        () -> {
-          access.users().disable(user);
-          return true;
-        });
+    on(() -> {
+      access.users().disable(user);
+      return true;
+    });
     assertThat(on(() -> access.users().ensure(credential))).isTrue();
   }
 
@@ -156,14 +154,13 @@ class HostedKafkaIT {
 
   private <T> T on(Callable<T> work) throws Exception {
     CompletableFuture<T> done = new CompletableFuture<>();
-    context.runOnContext(
-        _ -> {
-          try {
-            done.complete(work.call());
-          } catch (Exception e) {
-            done.completeExceptionally(e);
-          }
-        });
+    context.runOnContext(_ -> {
+      try {
+        done.complete(work.call());
+      } catch (Exception e) {
+        done.completeExceptionally(e);
+      }
+    });
     return done.get(60, TimeUnit.SECONDS);
   }
 }

@@ -302,13 +302,11 @@ class InstancesIT {
     public Future<? extends TenantPart> start(TenantContext tenant) {
       String name = tenant.tenant().name();
       turns.add(new Turn(instance, name, tenant.instanceId(), true));
-      return Future.succeededFuture(
-          () ->
-              tenant
-                  .vertx()
-                  .timer(stop.toMillis(), TimeUnit.MILLISECONDS)
-                  .onComplete(
-                      _ -> turns.add(new Turn(instance, name, tenant.instanceId(), false))));
+      return Future.succeededFuture(() ->
+          tenant
+              .vertx()
+              .timer(stop.toMillis(), TimeUnit.MILLISECONDS)
+              .onComplete(_ -> turns.add(new Turn(instance, name, tenant.instanceId(), false))));
     }
   }
 }

@@ -142,11 +142,10 @@ class InterruptedOnboardingIT {
     delete("one");
     delete("two");
     soon()
-        .untilAsserted(
-            () -> {
-              assertThat(left("one")).isEmpty();
-              assertThat(left("two")).isEmpty();
-            });
+        .untilAsserted(() -> {
+          assertThat(left("one")).isEmpty();
+          assertThat(left("two")).isEmpty();
+        });
   }
 
   @Test
@@ -165,26 +164,22 @@ class InterruptedOnboardingIT {
     delete("told");
 
     soon()
-        .untilAsserted(
-            () ->
-                assertThat(inventory("told"))
-                    .containsExactly(
-                        "NetworkPolicy deny-all",
-                        "Secret dr-kubeconfig",
-                        "Secret primary-kubeconfig"));
+        .untilAsserted(() ->
+            assertThat(inventory("told"))
+                .containsExactly(
+                    "NetworkPolicy deny-all", "Secret dr-kubeconfig", "Secret primary-kubeconfig"));
     soon()
-        .untilAsserted(
-            () ->
-                assertThat(deletions())
-                    .contains(
-                        "Deleted Secret site-recovery/order-told on quorum: the requested deployment has been created",
-                        "Deleted Secret dr-told/kafka-reader on quorum: its deployment is being removed",
-                        "Deleted ResourceQuota dr-told/site-recovery on quorum",
-                        "Deleted Kafka topics dr-told.",
-                        "Deleted Kafka password of dr-told.",
-                        "Deleted Kafka ACLs of dr-told.",
-                        "-agents on quorum: its site is no longer used by any deployment")
-                    .doesNotContain("deny-all"));
+        .untilAsserted(() ->
+            assertThat(deletions())
+                .contains(
+                    "Deleted Secret site-recovery/order-told on quorum: the requested deployment has been created",
+                    "Deleted Secret dr-told/kafka-reader on quorum: its deployment is being removed",
+                    "Deleted ResourceQuota dr-told/site-recovery on quorum",
+                    "Deleted Kafka topics dr-told.",
+                    "Deleted Kafka password of dr-told.",
+                    "Deleted Kafka ACLs of dr-told.",
+                    "-agents on quorum: its site is no longer used by any deployment")
+                .doesNotContain("deny-all"));
   }
 
   private String deletions() throws Exception {
@@ -271,11 +266,10 @@ class InterruptedOnboardingIT {
       takeOver();
       requestUntilAccepted(name);
       soon()
-          .untilAsserted(
-              () ->
-                  assertThat(inventory(name))
-                      .as("died at write %s of making it", name)
-                      .isEqualTo(whole));
+          .untilAsserted(() ->
+              assertThat(inventory(name))
+                  .as("died at write %s of making it", name)
+                  .isEqualTo(whole));
 
       process.dieAt(write, thatIsDone.test(deaths));
       delete(name);

@@ -120,12 +120,11 @@ final class InvalidRequests {
   private static List<String> pointers(JsonNode node, String at) {
     List<String> pointers = new ArrayList<>();
     node.properties()
-        .forEach(
-            field -> {
-              String pointer = at + "/" + field.getKey();
-              pointers.add(pointer);
-              pointers.addAll(pointers(field.getValue(), pointer));
-            });
+        .forEach(field -> {
+          String pointer = at + "/" + field.getKey();
+          pointers.add(pointer);
+          pointers.addAll(pointers(field.getValue(), pointer));
+        });
     return pointers;
   }
 
@@ -149,9 +148,8 @@ final class InvalidRequests {
     for (int end = 20; end < kubeconfig.length(); end += kubeconfig.length() / 20) {
       odd.put("cut off after " + end, kubeconfig.substring(0, end));
     }
-    odd.forEach(
-        (what, text) ->
-            set("/clusters/primary/kubeconfig", JSON.textNode(text), "kubeconfig: " + what));
+    odd.forEach((what, text) ->
+        set("/clusters/primary/kubeconfig", JSON.textNode(text), "kubeconfig: " + what));
     set("/clusters/dr/kubeconfig", JSON.textNode("x".repeat(300_000)), "kubeconfig: too long");
   }
 

@@ -210,11 +210,10 @@ class KafkaEventsIT {
   void nothing_is_lost_or_reordered_while_the_broker_is_away() throws Exception {
     Map<String, Boolean> last = new ConcurrentHashMap<>();
     List<Long> offsets = new CopyOnWriteArrayList<>();
-    subscribe(
-        event -> {
-          offsets.add(event.offset());
-          last.put(event.key(), ((ReachabilityFact) event.data()).complete());
-        });
+    subscribe(event -> {
+      offsets.add(event.offset());
+      last.put(event.key(), ((ReachabilityFact) event.data()).complete());
+    });
     get(publish("k", 0));
     kafka.stop();
     List<Future<Long>> sent = new ArrayList<>();
@@ -299,10 +298,8 @@ class KafkaEventsIT {
       soon().until(held::failed);
       allow("late", AclOperation.WRITE);
       soon()
-          .until(
-              () ->
-                  get(early.writer().publish(TOPIC, "k", fact(1), headers("k")).otherwise(-1L))
-                      >= 0);
+          .until(() ->
+              get(early.writer().publish(TOPIC, "k", fact(1), headers("k")).otherwise(-1L)) >= 0);
       soon().until(() -> keys.contains("k"));
     } finally {
       get(early.close());

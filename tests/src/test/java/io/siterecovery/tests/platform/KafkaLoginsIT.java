@@ -163,11 +163,10 @@ class KafkaLoginsIT {
                 KafkaSettings.admin(configuration("SSL", "SCRAM-SHA-512"))))) {
       assertThatThrownBy(() -> admin.describeCluster().nodes().get(20, TimeUnit.SECONDS))
           .isInstanceOf(ExecutionException.class)
-          .satisfies(
-              failure ->
-                  assertThat(KafkaLogin.reason(failure.getCause()))
-                      .contains("SSL handshake failed")
-                      .containsIgnoringCase("certif"));
+          .satisfies(failure ->
+              assertThat(KafkaLogin.reason(failure.getCause()))
+                  .contains("SSL handshake failed")
+                  .containsIgnoringCase("certif"));
     }
   }
 

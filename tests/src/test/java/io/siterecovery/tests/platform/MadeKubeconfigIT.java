@@ -93,10 +93,9 @@ class MadeKubeconfigIT {
     String token = made.replaceAll("(?s).*token: [^.]+\\.([^.]+).*", "$1");
     assertThat(new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8))
         .as("what the Secret has")
-        .satisfies(
-            claims ->
-                assertThat(JSON.readTree(claims).path("exp").asLong())
-                    .isGreaterThan(Instant.now().getEpochSecond() + 90_000));
+        .satisfies(claims ->
+            assertThat(JSON.readTree(claims).path("exp").asLong())
+                .isGreaterThan(Instant.now().getEpochSecond() + 90_000));
   }
 
   @Test

@@ -52,10 +52,9 @@ class OwnAccountsIT {
         AuthorizableRequestContext request, List<AclBinding> bindings) {
       return bindings.stream().anyMatch(one -> one.entry().principal().startsWith("User:dr-"))
           ? bindings.stream()
-              .map(
-                  _ ->
-                      CompletableFuture.completedFuture(
-                          new AclCreateResult(new InvalidRequestException("no such account"))))
+              .map(_ ->
+                  CompletableFuture.completedFuture(
+                      new AclCreateResult(new InvalidRequestException("no such account"))))
               .toList()
           : super.createAcls(request, bindings);
     }
@@ -106,15 +105,8 @@ class OwnAccountsIT {
   void refused_rights_hold_up_neither_topics_nor_users() throws Exception {
     access.ensure(KafkaResources.ofDeployment("prod", Limits.DEFAULTS, Set.of()));
     soon()
-        .until(
-            () ->
-                broker
-                    .kafka()
-                    .admin()
-                    .listTopics()
-                    .names()
-                    .get()
-                    .contains(Topics.operations("prod")));
+        .until(() ->
+            broker.kafka().admin().listTopics().names().get().contains(Topics.operations("prod")));
     KafkaCredential ours = KafkaCredential.of("dr-prod.reader-a", SecretText.of("secret"));
     assertThat(access.users().ensure(ours)).as("is taken, but not let in").isFalse();
     assertThat(access.users().canCreate(ours)).isFalse();

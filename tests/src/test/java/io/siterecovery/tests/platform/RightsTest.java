@@ -96,13 +96,12 @@ class RightsTest {
   void nothing_is_granted_but_verbs_of_ours_on_kinds_of_ours(String file) throws Exception {
     Set<String> known = kinds();
     rights(file)
-        .forEach(
-            (resource, verbs) -> {
-              if (!CALLS.contains(resource)) {
-                assertThat(known).contains(resource.replaceFirst("/status$", ""));
-                assertThat(VERBS).as(resource).containsAll(verbs);
-              }
-            });
+        .forEach((resource, verbs) -> {
+          if (!CALLS.contains(resource)) {
+            assertThat(known).contains(resource.replaceFirst("/status$", ""));
+            assertThat(VERBS).as(resource).containsAll(verbs);
+          }
+        });
   }
 
   /** A dedicated control plane has most rights only in the deployment's namespace. */

@@ -96,10 +96,8 @@ class RoleWritesIT {
     String zone =
         "{apiVersion: %s, kind: ProtectionZone, metadata: {name: prod, finalizers: [%s]}, spec: {primary: {name: east}, dr: {name: west}, namespaces: [shop, web]}}"
             .formatted(ResourceKind.PROTECTION_ZONE.apiVersion(), ApiGroups.DEPLOYMENT_FINALIZER);
-    eventually(
-        () ->
-            write("platform-admin", "POST", path(ResourceKind.PROTECTION_ZONE), zone).code()
-                == 201);
+    eventually(() ->
+        write("platform-admin", "POST", path(ResourceKind.PROTECTION_ZONE), zone).code() == 201);
     eventually(() -> write(ADMIN, "PATCH", ZONE + DRY_RUN, OWNER).code() == 403);
     for (ResourceKind kind : requests()) {
       eventually(() -> create(ADMIN, kind, Map.of(ApiGroups.ORDERED_BY, "bob")).code() == 403);

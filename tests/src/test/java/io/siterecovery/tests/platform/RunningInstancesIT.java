@@ -49,11 +49,10 @@ class RunningInstancesIT {
         instance.subscribe(List.of("site-recovery.tenants"));
         await()
             .atMost(TIMEOUT)
-            .until(
-                () -> {
-                  instance.poll(Duration.ofMillis(100));
-                  return instances.any(pooled) == Availability.SOME;
-                });
+            .until(() -> {
+              instance.poll(Duration.ofMillis(100));
+              return instances.any(pooled) == Availability.SOME;
+            });
         String dedicated = Topics.dedicatedInstances("prod");
         await().atMost(TIMEOUT).until(() -> instances.any(dedicated) == Availability.NONE);
       }

@@ -60,16 +60,14 @@ class SiteLeftoversIT {
         examine(site);
         int policies = FencePolicy.of("gone", List.of(), "").size();
         soon()
-            .untilAsserted(
-                () ->
-                    assertThat(get(site.list(ResourceKind.EVENT, "default", (String) null)))
-                        .hasSize(policies)
-                        .allMatch(
-                            event ->
-                                KubernetesJson.tree(event)
-                                    .path("message")
-                                    .asText()
-                                    .startsWith("Deleted ValidatingAdmissionPolicy")));
+            .untilAsserted(() ->
+                assertThat(get(site.list(ResourceKind.EVENT, "default", (String) null)))
+                    .hasSize(policies)
+                    .allMatch(event ->
+                        KubernetesJson.tree(event)
+                            .path("message")
+                            .asText()
+                            .startsWith("Deleted ValidatingAdmissionPolicy")));
         get(vertx.deployVerticle(removal(site), onVirtualThread()));
       }
     } finally {

@@ -158,15 +158,14 @@ final class TenantManagerProcess implements AutoCloseable {
   /** Accepts an order like the API. */
   void accept(DeploymentRequest request) throws Exception {
     CompletableFuture<Boolean> accepted = new CompletableFuture<>();
-    context.runOnContext(
-        _ -> {
-          try {
-            steward.accept(request, Map.of());
-            accepted.complete(true);
-          } catch (RuntimeException e) {
-            accepted.completeExceptionally(e);
-          }
-        });
+    context.runOnContext(_ -> {
+      try {
+        steward.accept(request, Map.of());
+        accepted.complete(true);
+      } catch (RuntimeException e) {
+        accepted.completeExceptionally(e);
+      }
+    });
     accepted.get(30, TimeUnit.SECONDS);
   }
 

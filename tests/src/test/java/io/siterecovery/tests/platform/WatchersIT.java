@@ -119,10 +119,9 @@ class WatchersIT extends WatchersScene {
     world.deployment("staging", "staging");
     Reading staging = world.read(Topics.clusters("staging"));
     soon()
-        .until(
-            () ->
-                staging.latest().get("cluster1") instanceof ReachabilityFact fact
-                    && fact.detail().contains("watch interrupted: PersistentVolume"));
+        .until(() ->
+            staging.latest().get("cluster1") instanceof ReachabilityFact fact
+                && fact.detail().contains("watch interrupted: PersistentVolume"));
     assertThat(staging.latest().keySet()).noneMatch(key -> key.contains("pvc-"));
   }
 
@@ -145,11 +144,10 @@ class WatchersIT extends WatchersScene {
     world.startControlPlane();
     Reading staging = world.read(Topics.clusters("staging"));
     soon()
-        .until(
-            () ->
-                staging.latest().get("cluster1") instanceof ReachabilityFact fact
-                    && fact.complete()
-                    && fact.detail().contains("dr.linstor.io"));
+        .until(() ->
+            staging.latest().get("cluster1") instanceof ReachabilityFact fact
+                && fact.complete()
+                && fact.detail().contains("dr.linstor.io"));
   }
 
   private static ResourceKind rbac(String kind) {
@@ -277,11 +275,10 @@ class WatchersIT extends WatchersScene {
     Reading prod = world.read(Topics.clusters("prod"));
     awaitKey(prod, VM + "web");
     soon()
-        .until(
-            () ->
-                prod.latest().containsKey("cluster1")
-                    && reachability(prod, "cluster1").complete()
-                    && !reachability(prod, "cluster2").reachable());
+        .until(() ->
+            prod.latest().containsKey("cluster1")
+                && reachability(prod, "cluster1").complete()
+                && !reachability(prod, "cluster2").reachable());
     world.dr.resume();
     awaitComplete(prod);
   }

@@ -70,11 +70,10 @@ abstract class WatchersScene {
 
   static boolean complete(Reading reading) {
     return List.of("cluster1", "cluster2", "quorum").stream()
-        .allMatch(
-            cluster ->
-                reading.latest().get(cluster) instanceof ReachabilityFact fact
-                    && fact.reachable()
-                    && fact.complete());
+        .allMatch(cluster ->
+            reading.latest().get(cluster) instanceof ReachabilityFact fact
+                && fact.reachable()
+                && fact.complete());
   }
 
   static void awaitComplete(Reading reading) {

@@ -86,19 +86,18 @@ final class FileSurfaces {
     document
         .path("paths")
         .properties()
-        .forEach(
-            path -> {
-              for (String method : METHODS) {
-                if (path.getValue().has(method)) {
-                  operation(
-                      surface,
-                      document,
-                      method.toUpperCase(Locale.ROOT) + " " + base + path.getKey(),
-                      path.getValue(),
-                      path.getValue().path(method));
-                }
-              }
-            });
+        .forEach(path -> {
+          for (String method : METHODS) {
+            if (path.getValue().has(method)) {
+              operation(
+                  surface,
+                  document,
+                  method.toUpperCase(Locale.ROOT) + " " + base + path.getKey(),
+                  path.getValue(),
+                  path.getValue().path(method));
+            }
+          }
+        });
     return surface;
   }
 
@@ -109,14 +108,13 @@ final class FileSurfaces {
     surface.offer(subject, "operation " + operation.path("operationId").asText());
     Stream.concat(path.path("parameters").valueStream(), operation.path("parameters").valueStream())
         .map(request::resolved)
-        .forEach(
-            parameter -> {
-              String name = parameter.path("in").asText() + " " + parameter.path("name").asText();
-              if (parameter.path("required").asBoolean()) {
-                surface.demand(subject, "needs " + name);
-              }
-              request.add(subject + " " + name, parameter.path("schema"));
-            });
+        .forEach(parameter -> {
+          String name = parameter.path("in").asText() + " " + parameter.path("name").asText();
+          if (parameter.path("required").asBoolean()) {
+            surface.demand(subject, "needs " + name);
+          }
+          request.add(subject + " " + name, parameter.path("schema"));
+        });
     JsonNode body = operation.path("requestBody");
     if (body.path("required").asBoolean()) {
       surface.demand(subject, "needs a body");
@@ -125,26 +123,24 @@ final class FileSurfaces {
     operation
         .path("responses")
         .properties()
-        .forEach(
-            response -> {
-              String status = subject + " " + response.getKey();
-              JsonNode resolved = result.resolved(response.getValue());
-              surface.offer(subject, "answers " + response.getKey());
-              resolved
-                  .path("headers")
-                  .fieldNames()
-                  .forEachRemaining(header -> surface.offer(status, "header " + header));
-              contents(result, status, resolved);
-            });
+        .forEach(response -> {
+          String status = subject + " " + response.getKey();
+          JsonNode resolved = result.resolved(response.getValue());
+          surface.offer(subject, "answers " + response.getKey());
+          resolved
+              .path("headers")
+              .fieldNames()
+              .forEachRemaining(header -> surface.offer(status, "header " + header));
+          contents(result, status, resolved);
+        });
   }
 
   private static void contents(SchemaSurface schemas, String subject, JsonNode message) {
     message
         .path("content")
         .properties()
-        .forEach(
-            content ->
-                schemas.add(subject + " " + content.getKey(), content.getValue().path("schema")));
+        .forEach(content ->
+            schemas.add(subject + " " + content.getKey(), content.getValue().path("schema")));
   }
 
   /** Reads the metrics from the table of {@code docs/reference/metrics.md}. */

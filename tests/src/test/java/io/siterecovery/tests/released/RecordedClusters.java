@@ -125,14 +125,12 @@ final class RecordedClusters implements AutoCloseable {
         Stream.concat(written.stream(), recorded.stream())
             .filter(one -> one.cluster.equals(path.group(1)) && one.plural.equals(path.group(3)))
             .map(Stored::object)
-            .filter(
-                one ->
-                    !query.contains("metadata.name=")
-                        || query.endsWith("=" + one.at("/metadata/name").asText()))
-            .filter(
-                one ->
-                    path.group(2) == null
-                        || path.group(2).equals(one.at("/metadata/namespace").asText()))
+            .filter(one ->
+                !query.contains("metadata.name=")
+                    || query.endsWith("=" + one.at("/metadata/name").asText()))
+            .filter(one ->
+                path.group(2) == null
+                    || path.group(2).equals(one.at("/metadata/namespace").asText()))
             .toList();
     return path.group(4) == null
         ? Optional.of(JSON.valueToTree(Map.of("items", found)))

@@ -82,12 +82,11 @@ final class SchemaSurface {
   }
 
   private void demands(String subject, JsonNode schema) {
-    LIMITS.forEach(
-        (keyword, text) -> {
-          if (schema.has(keyword)) {
-            surface.demand(subject, text.formatted(schema.path(keyword).asText()));
-          }
-        });
+    LIMITS.forEach((keyword, text) -> {
+      if (schema.has(keyword)) {
+        surface.demand(subject, text.formatted(schema.path(keyword).asText()));
+      }
+    });
     if (schema.has("enum")) {
       surface.demand(subject, "one of the listed values");
     }

@@ -58,21 +58,20 @@ final class Surface {
    */
   static List<String> breaks(Surface released, Surface present) {
     List<String> breaks = new ArrayList<>();
-    released.subjects.forEach(
-        (subject, before) -> {
-          Set<String> after = present.subjects.get(subject);
-          if (after == null) {
-            breaks.add(subject + ": is gone");
-            return;
-          }
-          before.stream()
-              .filter(line -> !line.startsWith(DEMAND) && !after.contains(line))
-              .forEach(line -> breaks.add(subject + ": was " + line));
-          after.stream()
-              .filter(line -> line.startsWith(DEMAND) && !isMet(line, before))
-              .filter(line -> !isOnlyForNewField(subject, line, released))
-              .forEach(line -> breaks.add(subject + ": is new: " + line));
-        });
+    released.subjects.forEach((subject, before) -> {
+      Set<String> after = present.subjects.get(subject);
+      if (after == null) {
+        breaks.add(subject + ": is gone");
+        return;
+      }
+      before.stream()
+          .filter(line -> !line.startsWith(DEMAND) && !after.contains(line))
+          .forEach(line -> breaks.add(subject + ": was " + line));
+      after.stream()
+          .filter(line -> line.startsWith(DEMAND) && !isMet(line, before))
+          .filter(line -> !isOnlyForNewField(subject, line, released))
+          .forEach(line -> breaks.add(subject + ": is new: " + line));
+    });
     return breaks;
   }
 
@@ -130,11 +129,10 @@ final class Surface {
 
   String write() {
     StringBuilder text = new StringBuilder();
-    subjects.forEach(
-        (subject, lines) -> {
-          text.append(subject).append('\n');
-          lines.forEach(line -> text.append("  ").append(line).append('\n'));
-        });
+    subjects.forEach((subject, lines) -> {
+      text.append(subject).append('\n');
+      lines.forEach(line -> text.append("  ").append(line).append('\n'));
+    });
     return text.toString();
   }
 }

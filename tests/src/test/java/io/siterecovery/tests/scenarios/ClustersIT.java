@@ -124,7 +124,8 @@ class ClustersIT {
                     {"apiVersion": "%s", "kind": "DRBDReplicationPolicy", "metadata": {"name": "policy"},
                      "spec": {"primaryCluster": {"name": "cluster1"}, "drCluster": {"name": "cluster2"},
                       "storageClassMappings": [{"primaryStorageClass": "ocs-storagecluster-ceph-rbd",
-                                                "drStorageClass": "ocs-storagecluster-ceph-rbd"}]}}"""
+                                                "drStorageClass": "ocs-storagecluster-ceph-rbd"}]}}\
+                    """
                         .formatted(ResourceKind.DRBD_REPLICATION_POLICY.apiVersion())));
 
     String output = finish(scenarios("--only", "node-reboot"), 0);

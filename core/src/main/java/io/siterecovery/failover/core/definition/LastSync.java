@@ -68,12 +68,11 @@ record LastSync(ResourceKind kind, JsonNode source, JsonNode standby) {
    */
   boolean isSourceReverted() {
     return onStandby()
-        .flatMap(
-            older ->
-                onSource()
-                    .filter(later -> later.count() > older.count())
-                    .filter(later -> !later.source().equals(older.source()))
-                    .map(_ -> older.source().equals(digest(source))))
+        .flatMap(older ->
+            onSource()
+                .filter(later -> later.count() > older.count())
+                .filter(later -> !later.source().equals(older.source()))
+                .map(_ -> older.source().equals(digest(source))))
         .orElse(false);
   }
 

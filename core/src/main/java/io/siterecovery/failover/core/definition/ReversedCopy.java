@@ -47,17 +47,15 @@ record ReversedCopy(JsonNode source, JsonNode found) {
                 RunStrategy.ONCE,
                 RunStrategy.HALTED,
                 "")
-            .map(
-                strategy -> {
-                  ObjectNode vm = found.deepCopy();
-                  vm.withObject("/metadata/annotations").remove(ApiGroups.RUN_STRATEGY);
-                  ObjectNode spec =
-                      vm.withObject("/spec").remove(List.of("running", "runStrategy"));
-                  if (!strategy.isEmpty()) {
-                    spec.put("runStrategy", strategy);
-                  }
-                  return vm;
-                });
+            .map(strategy -> {
+              ObjectNode vm = found.deepCopy();
+              vm.withObject("/metadata/annotations").remove(ApiGroups.RUN_STRATEGY);
+              ObjectNode spec = vm.withObject("/spec").remove(List.of("running", "runStrategy"));
+              if (!strategy.isEmpty()) {
+                spec.put("runStrategy", strategy);
+              }
+              return vm;
+            });
     return Stream.concat(Stream.of(found), others);
   }
 

@@ -95,25 +95,24 @@ record SiteChanges(String text, JsonNode copy, JsonNode source) {
   private static void takeBack(ObjectNode wanted, JsonNode changes, ObjectNode original) {
     changes
         .properties()
-        .forEach(
-            change -> {
-              String name = change.getKey();
-              JsonNode before = original.path(name);
-              JsonNode now = wanted.path(name);
-              if (change.getValue() instanceof ObjectNode inner && now instanceof ObjectNode part) {
-                takeBack(part, inner, before instanceof ObjectNode o ? o : NOTHING);
-                if (part.isEmpty() && before.isMissingNode()) {
-                  wanted.remove(name);
-                }
-              } else if (change.getValue().isNull()
-                  ? now.isMissingNode()
-                  : now.equals(change.getValue())) {
-                if (before.isMissingNode()) {
-                  wanted.remove(name);
-                } else {
-                  wanted.set(name, before.deepCopy());
-                }
-              }
-            });
+        .forEach(change -> {
+          String name = change.getKey();
+          JsonNode before = original.path(name);
+          JsonNode now = wanted.path(name);
+          if (change.getValue() instanceof ObjectNode inner && now instanceof ObjectNode part) {
+            takeBack(part, inner, before instanceof ObjectNode o ? o : NOTHING);
+            if (part.isEmpty() && before.isMissingNode()) {
+              wanted.remove(name);
+            }
+          } else if (change.getValue().isNull()
+              ? now.isMissingNode()
+              : now.equals(change.getValue())) {
+            if (before.isMissingNode()) {
+              wanted.remove(name);
+            } else {
+              wanted.set(name, before.deepCopy());
+            }
+          }
+        });
   }
 }

@@ -90,11 +90,10 @@ public record SyncResult(
   public List<SyncProblem> unusableAt(ClusterId at) {
     return problems.stream()
         .filter(problem -> site.equals(Optional.of(at)) && problem.prevents())
-        .filter(
-            problem ->
-                problem instanceof SyncProblem.Missing
-                    || problem instanceof SyncProblem.Refused
-                    || problem instanceof SyncProblem.Conflict)
+        .filter(problem ->
+            problem instanceof SyncProblem.Missing
+                || problem instanceof SyncProblem.Refused
+                || problem instanceof SyncProblem.Conflict)
         .toList();
   }
 

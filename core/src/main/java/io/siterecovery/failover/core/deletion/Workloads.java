@@ -55,11 +55,10 @@ public final class Workloads {
     asVm.putObject("metadata").put("namespace", namespace);
     asVm.putObject("spec").set("template", pod);
     Set<Used> used = ofVm(asVm);
-    POD_FIELDS.forEach(
-        (field, kind) ->
-            pod.path("spec").findValues(field).stream()
-                .flatMap(holder -> holder.findValuesAsText("name").stream())
-                .forEach(name -> used.add(new Used(kind, namespace, name))));
+    POD_FIELDS.forEach((field, kind) ->
+        pod.path("spec").findValues(field).stream()
+            .flatMap(holder -> holder.findValuesAsText("name").stream())
+            .forEach(name -> used.add(new Used(kind, namespace, name))));
     return used;
   }
 

@@ -79,9 +79,8 @@ record Candidates(
   /** VMs that cannot start at the target, because a resource or a suitable node is missing. */
   List<NotRecovered> unableToStart(Set<String> vms) {
     return vms.stream()
-        .flatMap(
-            vm ->
-                whyNot(group.parts().of(Set.of(vm))).map(why -> new NotRecovered(vm, why)).stream())
+        .flatMap(vm ->
+            whyNot(group.parts().of(Set.of(vm))).map(why -> new NotRecovered(vm, why)).stream())
         .toList();
   }
 

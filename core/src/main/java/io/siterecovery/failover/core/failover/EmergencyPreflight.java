@@ -84,10 +84,9 @@ final class EmergencyPreflight {
     List<ReplicaIssue> issues = ProofGap.issues(evidence.gaps());
     Cause cause =
         forceHelps && !situation.sourceReachable()
-            ? unreadable.orElseGet(
-                () ->
-                    new EmergencyCause.SourceMayBeRunning(
-                        group, from, situation.target(), status, issues))
+            ? unreadable.orElseGet(() ->
+                new EmergencyCause.SourceMayBeRunning(
+                    group, from, situation.target(), status, issues))
             : new EmergencyCause.TargetNotVerified(
                 group, situation.target(), status, issues, forceHelps);
     boolean mayChange =

@@ -171,10 +171,9 @@ public final class FailoverPolicy {
     if (observed.topicEnds().isEmpty()) {
       boolean behind =
           observed.replication().reports().stream()
-              .anyMatch(
-                  r ->
-                      r.isCurrentAt(observed.now(), Freshness.PROOF)
-                          && r.acknowledgedOffset() < stored.getOrDefault(r.siteId(), 0L));
+              .anyMatch(r ->
+                  r.isCurrentAt(observed.now(), Freshness.PROOF)
+                      && r.acknowledgedOffset() < stored.getOrDefault(r.siteId(), 0L));
       return behind && !observed.isPast(state.deadline())
           ? stay(state, new ReadTopicEnds())
           : step.get();
@@ -370,12 +369,11 @@ public final class FailoverPolicy {
     return observed.source().vms().stream()
         .filter(vm -> vm.power() != Power.DOWN)
         .map(Observation.Vm::name)
-        .map(
-            vm ->
-                new NotRecovered(
-                    vm,
-                    VmMessages.didNotStop(
-                        vm, accepted.group().namespace(), accepted.source(), accepted.target())))
+        .map(vm ->
+            new NotRecovered(
+                vm,
+                VmMessages.didNotStop(
+                    vm, accepted.group().namespace(), accepted.source(), accepted.target())))
         .toList();
   }
 

@@ -51,10 +51,8 @@ record HeldProof(AcceptedFailover accepted, Observation observed) {
   private boolean hasDiskAtTarget(NodeReport of, String node) {
     return observed.replication().reportsOf(of.state().resource(), accepted.target()).stream()
         .filter(report -> report.node().equals(node))
-        .anyMatch(
-            report ->
-                report.state().volumes().stream()
-                    .anyMatch(v -> report.disk(v.volume()).isPresent()));
+        .anyMatch(report ->
+            report.state().volumes().stream().anyMatch(v -> report.disk(v.volume()).isPresent()));
   }
 
   /**

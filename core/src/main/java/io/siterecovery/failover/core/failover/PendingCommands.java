@@ -43,14 +43,13 @@ record PendingCommands(AcceptedFailover accepted, List<DrbdCommand> all, boolean
         observed.target().vms().stream()
             .filter(_ -> promotes && observed.target().reachable())
             .filter(vm -> vm.power() != Power.UP)
-            .flatMap(
-                vm ->
-                    EmergencyProof.commandsAt(
-                        accepted.target(),
-                        observed.replication().of(Set.of(vm.name())),
-                        vm.remains().hosts(),
-                        observed.now())
-                        .stream())
+            .flatMap(vm ->
+                EmergencyProof.commandsAt(
+                    accepted.target(),
+                    observed.replication().of(Set.of(vm.name())),
+                    vm.remains().hosts(),
+                    observed.now())
+                    .stream())
             .toList();
     Instant start =
         step.deadline().minus(observed.target().startTimeout(accepted.limits().start()));

@@ -160,12 +160,11 @@ public final class Reprotection {
     List<NodeReport> all = at.replication().reports();
     return all.stream()
         .filter(replica -> replica.hasDisk() || replica.isCurrentAt(now, Freshness.REPORT))
-        .flatMap(
-            replica ->
-                replica.isCurrentAt(now, Freshness.REPORT)
-                    ? disconnected(replica, all)
-                    : Stream.of(
-                        new ReplicaIssue.OnNode(replica.node(), NodeProblem.AGENT_NOT_REPORTING)))
+        .flatMap(replica ->
+            replica.isCurrentAt(now, Freshness.REPORT)
+                ? disconnected(replica, all)
+                : Stream.of(
+                    new ReplicaIssue.OnNode(replica.node(), NodeProblem.AGENT_NOT_REPORTING)))
         .distinct()
         .toList();
   }
@@ -174,17 +173,14 @@ public final class Reprotection {
     String resource = replica.state().resource();
     return replica.state().peers().stream()
         .filter(peer -> !peer.connection().is(CONNECTED))
-        .filter(
-            peer ->
-                SplitBrainRepair.isDroppedTieBreaker(peer)
-                    || all.stream()
-                        .filter(r -> r.state().resource().equals(resource))
-                        .filter(r -> r.isCurrentAt(now, Freshness.REPORT))
-                        .anyMatch(r -> r.node().equals(peer.name())))
-        .map(
-            peer ->
-                new ReplicaIssue.NotConnected(
-                    replica.node(), peer.name(), peer.connection().text()))
+        .filter(peer ->
+            SplitBrainRepair.isDroppedTieBreaker(peer)
+                || all.stream()
+                    .filter(r -> r.state().resource().equals(resource))
+                    .filter(r -> r.isCurrentAt(now, Freshness.REPORT))
+                    .anyMatch(r -> r.node().equals(peer.name())))
+        .map(peer ->
+            new ReplicaIssue.NotConnected(replica.node(), peer.name(), peer.connection().text()))
         .map(issue -> at.replication().ofDisks(resource, issue));
   }
 

@@ -57,13 +57,12 @@ record Verification(
       // A VM without disks has no data to verify, so it fails over with the others.
       observed.members().stream()
           .filter(vm -> !hasDisks(vm))
-          .forEach(
-              vm -> {
-                Observation own = observed.of(Set.of(vm));
-                List<ProofGap> gaps = new ArrayList<>(running(own));
-                gaps.addAll(missingAtTarget(own));
-                results.count(vm, new Evidence(Rule.P, gaps, List.of()));
-              });
+          .forEach(vm -> {
+            Observation own = observed.of(Set.of(vm));
+            List<ProofGap> gaps = new ArrayList<>(running(own));
+            gaps.addAll(missingAtTarget(own));
+            results.count(vm, new Evidence(Rule.P, gaps, List.of()));
+          });
     }
     return results;
   }

@@ -109,14 +109,13 @@ public final class VmProgress {
         .filter(m -> m.cluster().equals(cluster))
         .filter(m -> m.state().equals(state) && m.seconds() != null)
         .findFirst()
-        .orElseGet(
-            () ->
-                FailoverStatusMemberProgressBuilder.builder()
-                    .name(vm.name())
-                    .cluster(cluster)
-                    .state(state)
-                    .seconds(seconds)
-                    .build());
+        .orElseGet(() ->
+            FailoverStatusMemberProgressBuilder.builder()
+                .name(vm.name())
+                .cluster(cluster)
+                .state(state)
+                .seconds(seconds)
+                .build());
   }
 
   private static String state(Vm vm, Power end) {

@@ -37,10 +37,9 @@ public final class AttachCheck {
             .isPresent();
     storage
         .volumes()
-        .forEach(
-            (vm, volumes) ->
-                volumes.forEach(
-                    v -> usersByPvc.computeIfAbsent(v.pvc(), _ -> new TreeSet<>()).add(vm)));
+        .forEach((vm, volumes) ->
+            volumes.forEach(
+                v -> usersByPvc.computeIfAbsent(v.pvc(), _ -> new TreeSet<>()).add(vm)));
     storage.unknown().forEach(why -> remarks.add(unchecked(why)));
     if (isOtherLinstor) {
       remarks.add(

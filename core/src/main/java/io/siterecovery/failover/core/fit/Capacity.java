@@ -38,14 +38,13 @@ final class Capacity {
   Capacity(Nodes nodes, Usage usage) {
     nodes
         .byName()
-        .forEach(
-            (name, node) -> {
-              if (node.allocatable() != null) {
-                Map<String, Long> left = new HashMap<>(node.allocatable());
-                add(left, usage.requested().getOrDefault(name, Map.of()), -1);
-                free.put(name, left);
-              }
-            });
+        .forEach((name, node) -> {
+          if (node.allocatable() != null) {
+            Map<String, Long> left = new HashMap<>(node.allocatable());
+            add(left, usage.requested().getOrDefault(name, Map.of()), -1);
+            free.put(name, left);
+          }
+        });
     for (String name : usage.suspendable()) {
       Usage.Pod pod = usage.vms().get(name);
       if (pod != null) {

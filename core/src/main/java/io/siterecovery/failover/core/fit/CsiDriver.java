@@ -105,10 +105,9 @@ public record CsiDriver(
     return pod.at("/spec/containers")
         .valueStream()
         .filter(container -> arguments(container).anyMatch(arg -> arg.contains("-csi-endpoint")))
-        .anyMatch(
-            driver ->
-                WITHOUT_VALIDATION.matcher(driver.path("image").asText()).matches()
-                    || arguments(driver).anyMatch(ALLOWS_SHARING.asMatchPredicate()));
+        .anyMatch(driver ->
+            WITHOUT_VALIDATION.matcher(driver.path("image").asText()).matches()
+                || arguments(driver).anyMatch(ALLOWS_SHARING.asMatchPredicate()));
   }
 
   /** As the kubelet passes them, so with the values of variables. */
@@ -117,22 +116,20 @@ public record CsiDriver(
     container.path("env").forEach(e -> env.put(e.path("name").asText(), e.path("value").asText()));
     return Stream.of("command", "args")
         .flatMap(field -> container.path(field).valueStream())
-        .map(
-            arg ->
-                VARIABLE
-                    .matcher(arg.asText())
-                    .replaceAll(
-                        v -> Matcher.quoteReplacement(env.getOrDefault(v.group(1), v.group()))));
+        .map(arg ->
+            VARIABLE
+                .matcher(arg.asText())
+                .replaceAll(
+                    v -> Matcher.quoteReplacement(env.getOrDefault(v.group(1), v.group()))));
   }
 
   private static boolean isReady(JsonNode pod) {
     return !pod.path("metadata").hasNonNull("deletionTimestamp")
         && pod.at("/status/conditions")
             .valueStream()
-            .anyMatch(
-                c ->
-                    c.path("type").asText().equals("Ready")
-                        && c.path("status").asText().equals("True"));
+            .anyMatch(c ->
+                c.path("type").asText().equals("Ready")
+                    && c.path("status").asText().equals("True"));
   }
 
   private static String namespace(JsonNode pod) {

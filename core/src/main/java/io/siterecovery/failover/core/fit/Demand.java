@@ -113,11 +113,10 @@ public record Demand(
   /** What the scheduler reserves for the VM. */
   public Map<String, Long> requests() {
     Map<String, Long> requests = new TreeMap<>(amounts);
-    size.ifPresent(
-        pod -> {
-          requests.put(MEMORY, pod.memory());
-          requests.put(CPU, pod.cpu());
-        });
+    size.ifPresent(pod -> {
+      requests.put(MEMORY, pod.memory());
+      requests.put(CPU, pod.cpu());
+    });
     return requests;
   }
 

@@ -135,10 +135,9 @@ final class NodeRules {
   /** The nodes that would accept the VM if it were not for their state, as a clause. */
   Optional<String> unavailable() {
     return unavailable.entrySet().stream()
-        .map(
-            same ->
-                (same.getValue().size() == 1 ? "node %s is %s" : "nodes %s are %s")
-                    .formatted(Obstacle.some(List.copyOf(same.getValue())), same.getKey().text))
+        .map(same ->
+            (same.getValue().size() == 1 ? "node %s is %s" : "nodes %s are %s")
+                .formatted(Obstacle.some(List.copyOf(same.getValue())), same.getKey().text))
         .reduce((one, other) -> one + " and " + other);
   }
 
@@ -226,13 +225,12 @@ final class NodeRules {
     processor(node, lacking);
     Map<String, Long> offered = node.allocatable();
     if (offered != null) {
-      requests.forEach(
-          (name, amount) -> {
-            boolean isSize = name.equals(Demand.MEMORY) || name.equals(Demand.CPU);
-            if (!isSize && offered.getOrDefault(name, 0L) < amount) {
-              lacking.add(Demand.shown(name, amount));
-            }
-          });
+      requests.forEach((name, amount) -> {
+        boolean isSize = name.equals(Demand.MEMORY) || name.equals(Demand.CPU);
+        if (!isSize && offered.getOrDefault(name, 0L) < amount) {
+          lacking.add(Demand.shown(name, amount));
+        }
+      });
     }
     return lacking;
   }

@@ -63,12 +63,11 @@ public record StartCheck(
       }
     }
     List<String> unknown = new ArrayList<>(usage.unknown());
-    byNamespace.forEach(
-        (namespace, vms) -> {
-          RemainingQuota quota = usage.quotas().getOrDefault(namespace, RemainingQuota.UNLIMITED);
-          found.addAll(quota.exceededBy(vms));
-          quota.unknown().ifPresent(unknown::add);
-        });
+    byNamespace.forEach((namespace, vms) -> {
+      RemainingQuota quota = usage.quotas().getOrDefault(namespace, RemainingQuota.UNLIMITED);
+      found.addAll(quota.exceededBy(vms));
+      quota.unknown().ifPresent(unknown::add);
+    });
     Predicate<Obstacle> overridden =
         one ->
             ignored.getOrDefault(one.qualifiedName(), Demand.Ignored.NOTHING).covers(one.cause());
@@ -122,11 +121,10 @@ public record StartCheck(
         .flatMap(site -> of(site, usage, List.of(List.of(edited))).obstacles().stream())
         .findFirst()
         // Nor must a quota that is used up.
-        .or(
-            () ->
-                usage.equals(Usage.UNREAD)
-                    ? Optional.empty()
-                    : addedByEdit(nodes, Usage.UNREAD, previous, edited));
+        .or(() ->
+            usage.equals(Usage.UNREAD)
+                ? Optional.empty()
+                : addedByEdit(nodes, Usage.UNREAD, previous, edited));
   }
 
   /**

@@ -84,12 +84,11 @@ public final class ResourceOutlook {
     Nodes here = nodes(all, active);
     Nodes there = nodes(all, standby);
     List<ResourceOutlook> outlooks = new ArrayList<>();
-    volumes.forEach(
-        (resource, own) -> {
-          List<NodeReport> about = reports.getOrDefault(resource, List.of());
-          Replication one = new Replication(own, about, all.removed(), all.unreportedPeers());
-          outlooks.add(new ResourceOutlook(resource, one, here, there, now));
-        });
+    volumes.forEach((resource, own) -> {
+      List<NodeReport> about = reports.getOrDefault(resource, List.of());
+      Replication one = new Replication(own, about, all.removed(), all.unreportedPeers());
+      outlooks.add(new ResourceOutlook(resource, one, here, there, now));
+    });
     return outlooks;
   }
 
@@ -222,21 +221,19 @@ public final class ResourceOutlook {
             .flatMap(report -> report.state().peers().stream())
             .filter(peer -> !QuorumVotes.isDiskless(peer))
             .map(Peer::name)
-            .allMatch(
-                node ->
-                    active.names().contains(node)
-                        || replication.removed().contains(node)
-                        || reporting.stream().anyMatch(r -> r.node().equals(node)));
+            .allMatch(node ->
+                active.names().contains(node)
+                    || replication.removed().contains(node)
+                    || reporting.stream().anyMatch(r -> r.node().equals(node)));
   }
 
   private String fault(Evidence confirmed) {
     return reporting(link.targets())
         .filter(NodeReport::hasDisk)
-        .flatMap(
-            report ->
-                report.state().volumes().stream()
-                    .filter(v -> !v.disk().is(UP_TO_DATE))
-                    .map(v -> "the replica on %s is %s".formatted(report.node(), v.disk().text())))
+        .flatMap(report ->
+            report.state().volumes().stream()
+                .filter(v -> !v.disk().is(UP_TO_DATE))
+                .map(v -> "the replica on %s is %s".formatted(report.node(), v.disk().text())))
         .findFirst()
         .orElseGet(() -> confirmed.missing().getFirst());
   }

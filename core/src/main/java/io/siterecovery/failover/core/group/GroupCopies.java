@@ -148,10 +148,9 @@ final class GroupCopies {
       site.copy()
           .filter(copy -> CopyOrigin.isDeletable(observed.group(), copy))
           .filter(copy -> !last || CopyOrigin.isOfQuorum(copy))
-          .ifPresent(
-              c ->
-                  actions.add(
-                      new DeleteCopy(site.cluster(), c.meta().uid(), c.meta().resourceVersion())));
+          .ifPresent(c ->
+              actions.add(
+                  new DeleteCopy(site.cluster(), c.meta().uid(), c.meta().resourceVersion())));
     }
   }
 

@@ -120,10 +120,9 @@ public final class GroupPolicy {
     Optional<Copy> outdated =
         site.get()
             .object()
-            .filter(
-                _ ->
-                    ownership.hasPendingState(DesiredPower.RUNNING)
-                        && !power.isStoppedOnQuorumCluster())
+            .filter(_ ->
+                ownership.hasPendingState(DesiredPower.RUNNING)
+                    && !power.isStoppedOnQuorumCluster())
             .filter(copy -> "stopped".equals(copy.spec().desiredState()));
     if (outdated.isEmpty()) {
       return List.of(new WriteOwnership(current, ownership.settled()));

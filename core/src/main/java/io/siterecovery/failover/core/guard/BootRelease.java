@@ -74,11 +74,10 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
 
   private static boolean isOff(Site site, String vm) {
     return site.member(vm).stream()
-        .allMatch(
-            member ->
-                (member.vm().isEmpty() || member.halted())
-                    && !PowerSwitch.mayStartByRequest(site, member)
-                    && member.launchers().isEmpty()
-                    && member.instance().map(VirtualMachineInstanceFact::isFinal).orElse(true));
+        .allMatch(member ->
+            (member.vm().isEmpty() || member.halted())
+                && !PowerSwitch.mayStartByRequest(site, member)
+                && member.launchers().isEmpty()
+                && member.instance().map(VirtualMachineInstanceFact::isFinal).orElse(true));
   }
 }

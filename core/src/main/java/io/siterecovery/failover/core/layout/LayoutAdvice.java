@@ -40,11 +40,10 @@ public record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nod
             && votes.count(Kind.DISK, _ -> true) == 2
             && votes.count(Kind.TIE_BREAKER, _ -> true) == 1;
     return first(m -> m.kind() == Kind.TIE_BREAKER && !m.connected())
-        .map(
-            node ->
-                new Fix(
-                    "connect the tie-breaker %s, or remove it".formatted(node),
-                    (lastVote ? setQuorum("off") + " && " : "") + delete(node)));
+        .map(node ->
+            new Fix(
+                "connect the tie-breaker %s, or remove it".formatted(node),
+                (lastVote ? setQuorum("off") + " && " : "") + delete(node)));
   }
 
   /** Tie-breakers count only if the number of disks is even. */
@@ -77,21 +76,19 @@ public record LayoutAdvice(String resource, QuorumVotes votes, Nodes active, Nod
     }
     // LINSTOR does not override a class that turns quorum off. The vote comes first, and stray
     // ones go before it, because a quorum with the wrong votes is worse than none.
-    return strayVote.or(
-        () ->
-            Optional.of(
-                new Fix(add + ", then turn quorum on", create + " && " + setQuorum("majority"))));
+    return strayVote.or(() ->
+        Optional.of(
+            new Fix(add + ", then turn quorum on", create + " && " + setQuorum("majority"))));
   }
 
   /** See {@link QuorumEvidence#disklessWriters}. */
   private Optional<Fix> disklessHost() {
     return first(active.and(m -> m.kind() != Kind.DISK))
-        .map(
-            node ->
-                new Fix(
-                    "run the VM on a node that has a replica, then remove the diskless resource from "
-                        + node,
-                    delete(node)));
+        .map(node ->
+            new Fix(
+                "run the VM on a node that has a replica, then remove the diskless resource from "
+                    + node,
+                delete(node)));
   }
 
   private Optional<Fix> standbyVote() {

@@ -77,18 +77,16 @@ public record DiskTimes(String vm, String reason, String finding) {
     pvcs.values().removeIf(resources -> resources.size() < 2);
     Map<String, Copy> known = new HashMap<>();
     List<DiskTimes> doubts = new ArrayList<>();
-    pvcs.forEach(
-        (vm, resources) ->
-            compare(
-                    vm,
-                    resources.entrySet().stream()
-                        .map(
-                            one ->
-                                new Disk(
-                                    String.join(" and ", one.getValue()),
-                                    known.computeIfAbsent(one.getKey(), copies)))
-                        .toList())
-                .ifPresent(doubts::add));
+    pvcs.forEach((vm, resources) ->
+        compare(
+                vm,
+                resources.entrySet().stream()
+                    .map(one ->
+                        new Disk(
+                            String.join(" and ", one.getValue()),
+                            known.computeIfAbsent(one.getKey(), copies)))
+                    .toList())
+            .ifPresent(doubts::add));
     return doubts;
   }
 

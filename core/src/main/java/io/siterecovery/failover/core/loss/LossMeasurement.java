@@ -102,11 +102,9 @@ public final class LossMeasurement {
         .flatMap(target -> target.state().peers().stream())
         .filter(peer -> !peer.connection().is(CONNECTED) && !QuorumVotes.isDiskless(peer))
         .filter(peer -> !replication.removed().contains(peer.name()))
-        .anyMatch(
-            peer ->
-                replication.reportsOf(resource).stream()
-                    .noneMatch(
-                        r -> r.node().equals(peer.name()) && !r.state().volumes().isEmpty()));
+        .anyMatch(peer ->
+            replication.reportsOf(resource).stream()
+                .noneMatch(r -> r.node().equals(peer.name()) && !r.state().volumes().isEmpty()));
   }
 
   /** Whether a replica that is still to be measured is reporting, so that it may be soon. */
@@ -121,12 +119,11 @@ public final class LossMeasurement {
     }
     // The replicas of one disk hold the same writes, so each disk counts once.
     Map<String, Long> written = new HashMap<>();
-    replicas.forEach(
-        (key, replica) -> {
-          if (replica instanceof ReturningReplica.Wrote(long bytes)) {
-            written.merge(key.resource(), bytes, Math::max);
-          }
-        });
+    replicas.forEach((key, replica) -> {
+      if (replica instanceof ReturningReplica.Wrote(long bytes)) {
+        written.merge(key.resource(), bytes, Math::max);
+      }
+    });
     long bytes = written.values().stream().mapToLong(Long::longValue).sum();
     long counted = Objects.requireNonNullElse(estimate.countedBytes(), 0L);
     // Writes that were counted, or that began a generation, cannot have vanished.

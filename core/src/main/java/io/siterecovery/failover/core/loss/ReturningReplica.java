@@ -139,12 +139,11 @@ sealed interface ReturningReplica {
             .noneMatch(p -> p.connection().is(CONNECTED) && !p.role().is(SECONDARY))
         && !own.isEmpty()
         && own.stream()
-            .allMatch(
-                peer ->
-                    !peer.connection().is(CONNECTED)
-                        && !peer.volumes().isEmpty()
-                        && peer.volumes().stream()
-                            .allMatch(v -> v.generation() != null && v.outOfSyncBytes() != null));
+            .allMatch(peer ->
+                !peer.connection().is(CONNECTED)
+                    && !peer.volumes().isEmpty()
+                    && peer.volumes().stream()
+                        .allMatch(v -> v.generation() != null && v.outOfSyncBytes() != null));
   }
 
   private static Stream<Generation> generations(List<Peer> peers) {

@@ -153,11 +153,9 @@ final class ReadinessMessages {
             c.site(),
             c.group());
     return c.other()
-        .map(
-            other ->
-                message.next(
-                    "to recover the group on %s, %s",
-                    other, Commands.runEmergency(c.group(), other)))
+        .map(other ->
+            message.next(
+                "to recover the group on %s, %s", other, Commands.runEmergency(c.group(), other)))
         .orElse(message);
   }
 
@@ -212,13 +210,12 @@ final class ReadinessMessages {
     Set<String> vms = new TreeSet<>();
     List<String> details = new ArrayList<>();
     c.vmsByNode()
-        .forEach(
-            (node, onNode) -> {
-              vms.addAll(onNode);
-              details.add(
-                  "%s last ran on %s, whose node agent is not reporting and which has no DRBD connection to %s"
-                      .formatted(String.join(", ", onNode), node, c.target()));
-            });
+        .forEach((node, onNode) -> {
+          vms.addAll(onNode);
+          details.add(
+              "%s last ran on %s, whose node agent is not reporting and which has no DRBD connection to %s"
+                  .formatted(String.join(", ", onNode), node, c.target()));
+        });
     String nodes =
         (c.vmsByNode().size() == 1 ? "node %s is" : "nodes %s are")
             .formatted(String.join(", ", c.vmsByNode().keySet()));

@@ -64,10 +64,9 @@ public final class ReplicaMessages {
                   i.node(),
                   String.join(",", i.reasons()),
                   i.resumable()
-                      .map(
-                          r ->
-                              "; if no snapshot is in progress, run this on the node: "
-                                  + withWhere(new DrbdTool(r).resumeIo()))
+                      .map(r ->
+                          "; if no snapshot is in progress, run this on the node: "
+                              + withWhere(new DrbdTool(r).resumeIo()))
                       .orElse(""));
       case ReplicaIssue.QuorumNotMajority i ->
           "quorum is %s on %s, so DRBD cannot tell whether the other site is still writing"

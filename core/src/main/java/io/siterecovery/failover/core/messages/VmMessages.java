@@ -40,24 +40,22 @@ public final class VmMessages {
     StringBuilder hint = new StringBuilder();
     obstacles
         .misplaced()
-        .forEach(
-            (vm, nodes) ->
-                hint.append(
-                    "; %s is scheduled on %s, where DRBD cannot open its disks. To reschedule it, %s"
-                        .formatted(
-                            vm,
-                            String.join(", ", nodes),
-                            Commands.runOn(
-                                obstacles.site(),
-                                Commands.reschedule(vm, obstacles.namespace(), nodes)))));
+        .forEach((vm, nodes) ->
+            hint.append(
+                "; %s is scheduled on %s, where DRBD cannot open its disks. To reschedule it, %s"
+                    .formatted(
+                        vm,
+                        String.join(", ", nodes),
+                        Commands.runOn(
+                            obstacles.site(),
+                            Commands.reschedule(vm, obstacles.namespace(), nodes)))));
     obstacles.closedNodes().stream()
         .sorted()
         .findFirst()
-        .ifPresent(
-            node ->
-                hint.append(
-                    "; node %s accepts no new VMs until its node agent removes the start-up taint. For details, run %s"
-                        .formatted(node, Commands.describeNode(node))));
+        .ifPresent(node ->
+            hint.append(
+                "; node %s accepts no new VMs until its node agent removes the start-up taint. For details, run %s"
+                    .formatted(node, Commands.describeNode(node))));
     return hint.toString();
   }
 

@@ -26,9 +26,8 @@ public record LoadBalancer(JsonNode service) {
     boolean isOld =
         Stream.concat(Stream.of(service), copy.stream())
             .map(one -> one.at("/metadata/annotations"))
-            .anyMatch(
-                annotations ->
-                    annotations.has(OLD_PREFIX + POOL) || annotations.has(OLD_PREFIX + REQUEST));
+            .anyMatch(annotations ->
+                annotations.has(OLD_PREFIX + POOL) || annotations.has(OLD_PREFIX + REQUEST));
     return Map.of((isOld ? OLD_PREFIX : PREFIX) + REQUEST, String.join(",", addresses()));
   }
 

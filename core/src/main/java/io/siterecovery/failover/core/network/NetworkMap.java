@@ -36,15 +36,14 @@ public record NetworkMap(List<Entry> entries) {
   public static NetworkMap of(List<NetworkMapping> mappings, Predicate<String> ownsNamespace) {
     return new NetworkMap(
         mappings.stream()
-            .map(
-                mapping ->
-                    new Entry(
-                        mapping.primary().network(),
-                        mapping.dr().network(),
-                        range(mapping.primary()),
-                        range(mapping.dr()),
-                        fault(mapping.primary(), ownsNamespace)
-                            .or(() -> fault(mapping.dr(), ownsNamespace))))
+            .map(mapping ->
+                new Entry(
+                    mapping.primary().network(),
+                    mapping.dr().network(),
+                    range(mapping.primary()),
+                    range(mapping.dr()),
+                    fault(mapping.primary(), ownsNamespace)
+                        .or(() -> fault(mapping.dr(), ownsNamespace))))
             .toList());
   }
 
@@ -93,18 +92,10 @@ public record NetworkMap(List<Entry> entries) {
   public String address(String network, String address) {
     return applied()
         .filter(Entry::changesAddresses)
-        .filter(
-            entry ->
-                network.endsWith("/")
-                    ? entry.from().startsWith(network)
-                    : entry.from().equals(network))
-        .flatMap(
-            entry ->
-                entry
-                    .fromRange()
-                    .orElseThrow()
-                    .move(address, entry.toRange().orElseThrow())
-                    .stream())
+        .filter(entry ->
+            network.endsWith("/") ? entry.from().startsWith(network) : entry.from().equals(network))
+        .flatMap(entry ->
+            entry.fromRange().orElseThrow().move(address, entry.toRange().orElseThrow()).stream())
         .findFirst()
         .orElse(address);
   }

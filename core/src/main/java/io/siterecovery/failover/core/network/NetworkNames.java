@@ -42,10 +42,8 @@ public record NetworkNames(NetworkMap map, String namespace) {
         annotations.removeAll();
         before
             .properties()
-            .forEach(
-                one ->
-                    annotations.put(
-                        key(one.getKey()), value(one.getKey(), one.getValue().asText())));
+            .forEach(one ->
+                annotations.put(key(one.getKey()), value(one.getKey(), one.getValue().asText())));
       }
     }
   }
@@ -63,10 +61,9 @@ public record NetworkNames(NetworkMap map, String namespace) {
   private Optional<String> kubeOvnNetwork(String key) {
     return map.entries().stream()
         .map(NetworkMap.Entry::from)
-        .filter(
-            network ->
-                key.startsWith(provider(network) + ".ovn.")
-                    || key.startsWith(provider(network) + ".kubernetes.io/"))
+        .filter(network ->
+            key.startsWith(provider(network) + ".ovn.")
+                || key.startsWith(provider(network) + ".kubernetes.io/"))
         .findFirst();
   }
 

@@ -62,11 +62,10 @@ public final class ObjectSummary {
       annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
       annotations
           .properties()
-          .removeIf(
-              one ->
-                  kind.equals(ResourceKind.POD)
-                      && !PodAddress.isInAnnotation(one.getKey())
-                      && !one.getKey().equals(NetworkNames.MULTUS));
+          .removeIf(one ->
+              kind.equals(ResourceKind.POD)
+                  && !PodAddress.isInAnnotation(one.getKey())
+                  && !one.getKey().equals(NetworkNames.MULTUS));
     }
     if (kind.equals(ResourceKind.ROUTE) && summary.at("/spec/tls") instanceof ObjectNode tls) {
       tls.retain("externalCertificate");

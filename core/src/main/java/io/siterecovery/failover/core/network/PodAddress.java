@@ -42,11 +42,9 @@ public record PodAddress(String annotation, String address, String subnet) {
     // The cluster's default network is also primary, unless the namespace has one of its own.
     ovnNetworks(pod, "primary")
         .flatMap(network -> network.getValue().path("ip_addresses").valueStream())
-        .forEach(
-            cidr ->
-                all.add(
-                    new PodAddress(
-                        NetworkNames.OVN_ADDRESSES, cidr.asText().split("/", 2)[0], "")));
+        .forEach(cidr ->
+            all.add(
+                new PodAddress(NetworkNames.OVN_ADDRESSES, cidr.asText().split("/", 2)[0], "")));
     return all.stream().filter(one -> AddressRange.parse(one.address()).isPresent()).toList();
   }
 
@@ -72,14 +70,13 @@ public record PodAddress(String annotation, String address, String subnet) {
   public static List<String> requestedBy(Map<String, String> annotations) {
     return annotations.entrySet().stream()
         .filter(one -> !one.getKey().endsWith(KUBE_OVN_SUBNET))
-        .flatMap(
-            one ->
-                one.getKey().equals(NetworkNames.OVN_ADDRESSES)
-                    ? ObjectSummary.embedded(one.getValue())
-                        .valueStream()
-                        .flatMap(JsonNode::valueStream)
-                        .map(JsonNode::asText)
-                    : Stream.of(one.getValue().split(",", -1)))
+        .flatMap(one ->
+            one.getKey().equals(NetworkNames.OVN_ADDRESSES)
+                ? ObjectSummary.embedded(one.getValue())
+                    .valueStream()
+                    .flatMap(JsonNode::valueStream)
+                    .map(JsonNode::asText)
+                : Stream.of(one.getValue().split(",", -1)))
         .toList();
   }
 

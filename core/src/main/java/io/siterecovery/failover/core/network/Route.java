@@ -44,11 +44,10 @@ public record Route(ResourceKind kind, JsonNode object) {
     return hosts()
         .filter(host -> !granted.covers(host))
         .findFirst()
-        .map(
-            host ->
-                host.isEmpty()
-                    ? "it would receive traffic for any host. Give it host names"
-                    : "its host " + granted.refusal(host));
+        .map(host ->
+            host.isEmpty()
+                ? "it would receive traffic for any host. Give it host names"
+                : "its host " + granted.refusal(host));
   }
 
   /**
@@ -109,9 +108,8 @@ public record Route(ResourceKind kind, JsonNode object) {
             .path(isOpenShift ? "ingress" : "parents")
             .valueStream()
             .flatMap(parent -> parent.path("conditions").valueStream())
-            .filter(
-                condition ->
-                    condition.path("type").asText().equals(isOpenShift ? "Admitted" : "Accepted"))
+            .filter(condition ->
+                condition.path("type").asText().equals(isOpenShift ? "Admitted" : "Accepted"))
             .toList();
     if (verdicts.stream().anyMatch(verdict -> verdict.path("status").asText().equals("True"))) {
       return Optional.empty();

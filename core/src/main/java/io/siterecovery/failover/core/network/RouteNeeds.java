@@ -53,10 +53,9 @@ public final class RouteNeeds {
   /** Whether a route or Service of the site refers to this object. */
   public static boolean isNeededAt(SiteObjects site, Need need) {
     return ResourceKind.NETWORKING.stream()
-        .anyMatch(
-            kind ->
-                site.of(kind).stream()
-                    .anyMatch(object -> new RouteNeeds(kind, object).copied.contains(need)));
+        .anyMatch(kind ->
+            site.of(kind).stream()
+                .anyMatch(object -> new RouteNeeds(kind, object).copied.contains(need)));
   }
 
   /** What is synced together with the object. */

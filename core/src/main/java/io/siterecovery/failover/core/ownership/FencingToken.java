@@ -19,9 +19,8 @@ public record FencingToken(String deployment, String group, long epoch, long ter
   /** Parses an annotation; empty if the text is not a fencing token. */
   public static Optional<FencingToken> parse(String text) {
     return FencingAnnotation.parse(text)
-        .map(
-            parts ->
-                new FencingToken(parts.deployment(), parts.group(), parts.epoch(), parts.term()));
+        .map(parts ->
+            new FencingToken(parts.deployment(), parts.group(), parts.epoch(), parts.term()));
   }
 
   public boolean sameGroup(FencingToken other) {

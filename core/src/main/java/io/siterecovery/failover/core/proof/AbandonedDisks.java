@@ -52,9 +52,8 @@ public final class AbandonedDisks {
     for (GroupVolume volume : replication.volumes()) {
       volume
           .resource()
-          .ifPresent(
-              r ->
-                  isReplaced.merge(r, vm.replaces(volume.vm(), volume.pvc()), Boolean::logicalAnd));
+          .ifPresent(r ->
+              isReplaced.merge(r, vm.replaces(volume.vm(), volume.pvc()), Boolean::logicalAnd));
     }
     isReplaced.values().removeIf(replaced -> !replaced);
     return List.copyOf(isReplaced.keySet());
@@ -73,15 +72,13 @@ public final class AbandonedDisks {
     // One lost disk is enough. The VM's other disks go back with it, so that they match.
     boolean isAnyLost = resources.stream().anyMatch(r -> data(r).findAny().isEmpty());
     return resources.stream()
-        .flatMap(
-            resource ->
-                Stream.concat(writers(resource), isAnyLost ? Stream.empty() : data(resource))
-                    .map(
-                        issue ->
-                            new ProofGap(
-                                at.replication().vmsOf(resource),
-                                at.replication().ofDisks(resource, issue),
-                                true)))
+        .flatMap(resource ->
+            Stream.concat(writers(resource), isAnyLost ? Stream.empty() : data(resource))
+                .map(issue ->
+                    new ProofGap(
+                        at.replication().vmsOf(resource),
+                        at.replication().ofDisks(resource, issue),
+                        true)))
         .toList();
   }
 
@@ -109,11 +106,10 @@ public final class AbandonedDisks {
       return Stream.of(new ReplicaIssue.AtSite(at.target(), SiteProblem.REPLICA_NOT_REPORTED));
     }
     return all.stream()
-        .filter(
-            report ->
-                current.contains(report)
-                    ? isComplete(report) || hasCompletePeers(report)
-                    : isComplete(report) && at.replication().ready().contains(report.node()))
+        .filter(report ->
+            current.contains(report)
+                ? isComplete(report) || hasCompletePeers(report)
+                : isComplete(report) && at.replication().ready().contains(report.node()))
         .map(report -> report.issue(NodeProblem.HAS_NEWER_DATA_THAN_SNAPSHOT));
   }
 

@@ -60,10 +60,9 @@ public final class AcceptedMarks {
     return !situation.waited()
         && (byAgents.anyMatch(repair -> !repair.dropsLink())
             || marks.stream()
-                .anyMatch(
-                    gap ->
-                        inner(gap.issue()) instanceof ReplicaIssue.OnLink link
-                            && link.problem() == LinkProblem.OUT_OF_SYNC_UNTIL_VERIFIED));
+                .anyMatch(gap ->
+                    inner(gap.issue()) instanceof ReplicaIssue.OnLink link
+                        && link.problem() == LinkProblem.OUT_OF_SYNC_UNTIL_VERIFIED));
   }
 
   /** The issue without advice on a repair, which is too late once the group has failed over. */
@@ -88,18 +87,15 @@ public final class AcceptedMarks {
             .collect(Collectors.toSet());
     return Stream.concat(link.sources().stream(), link.targets().stream())
         .filter(r -> r.hasDisk() && r.isCurrentAt(link.now(), link.freshness()))
-        .flatMap(
-            r ->
-                r.state().peers().stream()
-                    .filter(p -> targets.contains(r.node()) || targets.contains(p.name())))
+        .flatMap(r ->
+            r.state().peers().stream()
+                .filter(p -> targets.contains(r.node()) || targets.contains(p.name())))
         .filter(peer -> peer.connection().is(CONNECTED))
-        .filter(
-            peer ->
-                peer.volumes().stream()
-                    .allMatch(
-                        v ->
-                            !Boolean.TRUE.equals(v.client())
-                                && (v.replication().is(ESTABLISHED) || Links.isVerified(v))))
+        .filter(peer ->
+            peer.volumes().stream()
+                .allMatch(v ->
+                    !Boolean.TRUE.equals(v.client())
+                        && (v.replication().is(ESTABLISHED) || Links.isVerified(v))))
         .mapToLong(Links::outOfSync)
         .max()
         .orElse(0);

@@ -102,14 +102,13 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
   private static boolean precedes(NodeReport replica, NodeReport peer) {
     Map<Integer, Generation> theirs = generations(peer, replica);
     return generations(replica, peer).entrySet().stream()
-        .anyMatch(
-            own -> {
-              Generation later = theirs.get(own.getKey());
-              String current = own.getValue().currentUuid();
-              return later != null
-                  && later.bitmapUuid().equals(current)
-                  && !later.currentUuid().equals(current);
-            });
+        .anyMatch(own -> {
+          Generation later = theirs.get(own.getKey());
+          String current = own.getValue().currentUuid();
+          return later != null
+              && later.bitmapUuid().equals(current)
+              && !later.currentUuid().equals(current);
+        });
   }
 
   private static Map<Integer, Generation> generations(NodeReport report, NodeReport toward) {
@@ -138,10 +137,9 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
    */
   boolean hasCaughtUp(NodeReport one, NodeReport other) {
     return lastInSync(other)
-        .filter(
-            lost ->
-                Stream.concat(lastInSync(one, other), lastInSync(other, one))
-                    .anyMatch(at -> at.isAfter(lost.plus(NOTICED_WITHIN))))
+        .filter(lost ->
+            Stream.concat(lastInSync(one, other), lastInSync(other, one))
+                .anyMatch(at -> at.isAfter(lost.plus(NOTICED_WITHIN))))
         .isPresent();
   }
 
@@ -165,10 +163,9 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
         .filter(
             source -> source.state().role().is(PRIMARY) || source.isCurrentAt(now, Freshness.PROOF))
         .filter(source -> peers(source, one.node()).noneMatch(p -> p.connection().is(CONNECTED)))
-        .anyMatch(
-            source ->
-                peers(source, other.node()).anyMatch(DataAge::getsAllWrites)
-                    || marksMore(source, one, other));
+        .anyMatch(source ->
+            peers(source, other.node()).anyMatch(DataAge::getsAllWrites)
+                || marksMore(source, one, other));
   }
 
   private static boolean marksMore(NodeReport source, NodeReport one, NodeReport other) {

@@ -143,15 +143,13 @@ public final class EmergencyProof {
     }
     return replication.reports().stream()
         .filter(report -> report.isCurrentAt(now, Freshness.PROOF))
-        .anyMatch(
-            report ->
-                (!own.contains(report.node()) && report.state().role().is(PRIMARY))
-                    || report.state().peers().stream()
-                        .anyMatch(
-                            peer ->
-                                peer.connection().is(CONNECTED)
-                                    && peer.role().is(PRIMARY)
-                                    && !own.contains(peer.name())));
+        .anyMatch(report ->
+            (!own.contains(report.node()) && report.state().role().is(PRIMARY))
+                || report.state().peers().stream()
+                    .anyMatch(peer ->
+                        peer.connection().is(CONNECTED)
+                            && peer.role().is(PRIMARY)
+                            && !own.contains(peer.name())));
   }
 
   private Evidence evaluate() {
@@ -347,20 +345,17 @@ public final class EmergencyProof {
   private List<DrbdCommand> commands(Predicate<TargetReplicas> which) {
     List<DrbdCommand> commands = new ArrayList<>();
     PromotionPlacement placement = new PromotionPlacement(at, resources, hosts);
-    resources.forEach(
-        (resource, replicas) -> {
-          placement
-              .bestFor(resource)
-              .filter(best -> !replicas.acceptsWrites(best) && which.test(replicas))
-              .map(best -> Promotions.instead(best, replicas))
-              .ifPresent(
-                  best ->
-                      commands.add(
-                          DrbdCommand.regainQuorum(
-                              best, replicas::isAtTarget, Promotions.obstacle(best))));
-          replicas.olderOnesThatStart().forEach(r -> commands.add(DrbdCommand.disable(r)));
-          replicas.stillPromoted().forEach(r -> commands.add(DrbdCommand.demote(r)));
-        });
+    resources.forEach((resource, replicas) -> {
+      placement
+          .bestFor(resource)
+          .filter(best -> !replicas.acceptsWrites(best) && which.test(replicas))
+          .map(best -> Promotions.instead(best, replicas))
+          .ifPresent(best ->
+              commands.add(
+                  DrbdCommand.regainQuorum(best, replicas::isAtTarget, Promotions.obstacle(best))));
+      replicas.olderOnesThatStart().forEach(r -> commands.add(DrbdCommand.disable(r)));
+      replicas.stillPromoted().forEach(r -> commands.add(DrbdCommand.demote(r)));
+    });
     return commands;
   }
 

@@ -39,11 +39,10 @@ public record LostPeers(Situation at, String resource, List<NodeReport> reportin
         .map(Peer::name)
         .filter(at::isConfirmedOff)
         .filter(name -> reporting.stream().noneMatch(here -> isConnected(here, name)))
-        .filter(
-            name ->
-                at.replication().reports().stream()
-                    .filter(r -> r.state().resource().equals(resource))
-                    .noneMatch(r -> r.node().equals(name)))
+        .filter(name ->
+            at.replication().reports().stream()
+                .filter(r -> r.state().resource().equals(resource))
+                .noneMatch(r -> r.node().equals(name)))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -56,9 +55,8 @@ public record LostPeers(Situation at, String resource, List<NodeReport> reportin
     return Stream.concat(
         cutOff().map(r -> r.whyNotCurrent(at.now(), Freshness.PROOF)),
         peersWithoutReport().stream()
-            .map(
-                node ->
-                    new ReplicaIssue.OnNode(node, NodeProblem.DISCONNECTED_AND_NEVER_REPORTED)));
+            .map(node ->
+                new ReplicaIssue.OnNode(node, NodeProblem.DISCONNECTED_AND_NEVER_REPORTED)));
   }
 
   /**
@@ -69,11 +67,8 @@ public record LostPeers(Situation at, String resource, List<NodeReport> reportin
   Stream<ReplicaIssue> mayStillWrite() {
     return at.replication().reportsOf(resource, at.source()).stream()
         .filter(r -> at.replication().outOfService().contains(r.node()))
-        .filter(
-            r ->
-                r.isCurrentAt(at.now(), Freshness.PROOF)
-                    ? r.isInUse()
-                    : !at.isConfirmedOff(r.node()))
+        .filter(r ->
+            r.isCurrentAt(at.now(), Freshness.PROOF) ? r.isInUse() : !at.isConfirmedOff(r.node()))
         .map(r -> r.issue(NodeProblem.OUT_OF_SERVICE_BUT_ALIVE));
   }
 

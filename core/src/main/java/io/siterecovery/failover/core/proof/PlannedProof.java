@@ -59,11 +59,10 @@ public final class PlannedProof {
   static List<ProofGap> leftAt(ClusterId source, Optional<SourceInspection> inspection) {
     return inspection
         .map(SourceInspection::leftovers)
-        .orElseGet(
-            () ->
-                List.of(
-                    ProofGap.transientForGroup(
-                        new ReplicaIssue.AtSite(source, SiteProblem.NOT_INSPECTED))));
+        .orElseGet(() ->
+            List.of(
+                ProofGap.transientForGroup(
+                    new ReplicaIssue.AtSite(source, SiteProblem.NOT_INSPECTED))));
   }
 
   /** The gaps in the reports of the node agents. */

@@ -76,17 +76,16 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
     DrbdResourceState state = report.state();
     List<Volume> sure =
         state.volumes().stream()
-            .map(
-                v ->
-                    v.disk().is(DISKLESS)
-                        ? v
-                        : new Volume(
-                            v.volume(),
-                            Word.of(UP_TO_DATE),
-                            true,
-                            v.open(),
-                            v.sizeBytes(),
-                            v.upperPending()))
+            .map(v ->
+                v.disk().is(DISKLESS)
+                    ? v
+                    : new Volume(
+                        v.volume(),
+                        Word.of(UP_TO_DATE),
+                        true,
+                        v.open(),
+                        v.sizeBytes(),
+                        v.upperPending()))
             .toList();
     return new NodeReport(
         report.cluster(),

@@ -38,9 +38,8 @@ record ReplicaProblems(Situation at, String resource) {
     disks.stream()
         .filter(disk -> !disk.disk().is(UP_TO_DATE))
         // A live UpToDate peer would end the state Consistent, so that link is dead.
-        .filter(
-            disk ->
-                disk.disk().is(CONSISTENT) || !hasCompletePeer(state, disk, this::servesAtTarget))
+        .filter(disk ->
+            disk.disk().is(CONSISTENT) || !hasCompletePeer(state, disk, this::servesAtTarget))
         .map(disk -> incomplete(report, disk))
         .forEach(own::add);
     if (state.suspended().stream().anyMatch(s -> !s.equals("no") && !s.equals("quorum"))) {

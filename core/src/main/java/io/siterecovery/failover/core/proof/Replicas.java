@@ -205,15 +205,14 @@ public final class Replicas {
   public List<Fault> unreported(ClusterId site) {
     List<Fault> faults = new ArrayList<>();
     reportingWithDisk(site)
-        .forEach(
-            r -> {
-              if (!r.state().role().is(PRIMARY) && !r.state().role().is(SECONDARY)) {
-                faults.add(notReported(r.issue(NodeProblem.ROLE_NOT_REPORTED)));
-              }
-              if (r.disk(number).map(Volume::upperPending).isEmpty()) {
-                faults.add(notReported(r.issue(NodeProblem.PENDING_IO_NOT_REPORTED)));
-              }
-            });
+        .forEach(r -> {
+          if (!r.state().role().is(PRIMARY) && !r.state().role().is(SECONDARY)) {
+            faults.add(notReported(r.issue(NodeProblem.ROLE_NOT_REPORTED)));
+          }
+          if (r.disk(number).map(Volume::upperPending).isEmpty()) {
+            faults.add(notReported(r.issue(NodeProblem.PENDING_IO_NOT_REPORTED)));
+          }
+        });
     return faults;
   }
 

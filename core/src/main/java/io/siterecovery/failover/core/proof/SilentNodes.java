@@ -81,10 +81,9 @@ record SilentNodes(Situation situation, String resource, List<NodeReport> report
     return situation.replication().reportsOf(resource, situation.target()).stream()
         .filter(report -> report.hasDisk() && !reporting.contains(report))
         .filter(report -> usable.stream().noneMatch(r -> LostPeers.isConnected(r, report.node())))
-        .anyMatch(
-            report ->
-                isAboutToReport(report, usable)
-                    || (isNewest(report, usable) && isConnectedToSource(report)));
+        .anyMatch(report ->
+            isAboutToReport(report, usable)
+                || (isNewest(report, usable) && isConnectedToSource(report)));
   }
 
   /**
@@ -96,9 +95,8 @@ record SilentNodes(Situation situation, String resource, List<NodeReport> report
     boolean mayBeNewer =
         !usable.isEmpty()
             && usable.stream()
-                .noneMatch(
-                    other ->
-                        LostPeers.isConnected(other, report.node()) || age.isOlder(report, other));
+                .noneMatch(other ->
+                    LostPeers.isConnected(other, report.node()) || age.isOlder(report, other));
     if (!mayBeNewer || !situation.replication().ready().contains(report.node())) {
       return false;
     }

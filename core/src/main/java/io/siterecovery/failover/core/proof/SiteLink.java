@@ -153,13 +153,10 @@ public record SiteLink(
   /** Whether the source has blocks for the target that no resync is going to copy. */
   private boolean hidesWrites() {
     return sources.stream()
-        .anyMatch(
-            source ->
-                linksToTarget(source)
-                    .anyMatch(
-                        peer ->
-                            MarkedLink.hidesWrites(peer)
-                                || MarkedLink.of(source, peer).isPresent()));
+        .anyMatch(source ->
+            linksToTarget(source)
+                .anyMatch(peer ->
+                    MarkedLink.hidesWrites(peer) || MarkedLink.of(source, peer).isPresent()));
   }
 
   /** Its agent may have died before the node became Primary, so its last role proves nothing. */
@@ -169,9 +166,8 @@ public record SiteLink(
     return isSynchronous()
         && (reporting.stream().anyMatch(r -> LostPeers.isConnected(r, unheard.node()))
             || reporting.stream()
-                .noneMatch(
-                    r ->
-                        QuorumVotes.of(r, all).isPossibleAmong(node -> !isAmong(node, reporting))));
+                .noneMatch(r ->
+                    QuorumVotes.of(r, all).isPossibleAmong(node -> !isAmong(node, reporting))));
   }
 
   /**
@@ -239,12 +235,11 @@ public record SiteLink(
     List<NodeReport> replicas = reporting(targets);
     return earliest(
         mayStartVms(replicas)
-            .map(
-                replica ->
-                    withPeers(replica, replicas).stream()
-                        .filter(NodeReport::hasDisk)
-                        .flatMap(this::timesOfReplication)
-                        .max(Instant::compareTo))
+            .map(replica ->
+                withPeers(replica, replicas).stream()
+                    .filter(NodeReport::hasDisk)
+                    .flatMap(this::timesOfReplication)
+                    .max(Instant::compareTo))
             .toList());
   }
 
@@ -252,19 +247,15 @@ public record SiteLink(
     List<NodeReport> writers = writers();
     Stream<Instant> received =
         replica.state().peers().stream()
-            .filter(
-                peer ->
-                    writers.isEmpty()
-                        ? !isAmong(peer.name(), targets)
-                        : isAmong(peer.name(), writers))
+            .filter(peer ->
+                writers.isEmpty() ? !isAmong(peer.name(), targets) : isAmong(peer.name(), writers))
             .flatMap(peer -> timeOf(replica, peer, Boolean.TRUE.equals(peer.inSync())));
     // With protocol A, a busy disk is never in sync, so its connection counts.
     Stream<Instant> sent =
         writers.stream()
-            .flatMap(
-                writer ->
-                    links(writer, List.of(replica))
-                        .flatMap(peer -> timeOf(writer, peer, replicates(peer))));
+            .flatMap(writer ->
+                links(writer, List.of(replica))
+                    .flatMap(peer -> timeOf(writer, peer, replicates(peer))));
     return Stream.concat(received, sent);
   }
 
@@ -286,11 +277,9 @@ public record SiteLink(
     DataAge age = new DataAge(sources, () -> sources, now);
     List<NodeReport> complete = replicas.stream().filter(SiteLink::isComplete).toList();
     return complete.stream()
-        .filter(
-            one ->
-                complete.stream()
-                    .noneMatch(
-                        other -> !other.node().equals(one.node()) && age.isOlder(one, other)));
+        .filter(one ->
+            complete.stream()
+                .noneMatch(other -> !other.node().equals(one.node()) && age.isOlder(one, other)));
   }
 
   private static boolean isComplete(NodeReport replica) {

@@ -316,9 +316,8 @@ final class TargetReplicas {
   List<NodeReport> stillPromoted() {
     return reporting.stream()
         .filter(report -> situation.from().isPresent() && report.state().role().is(PRIMARY))
-        .filter(
-            report ->
-                report.state().volumes().stream().noneMatch(v -> Boolean.TRUE.equals(v.open())))
+        .filter(report ->
+            report.state().volumes().stream().noneMatch(v -> Boolean.TRUE.equals(v.open())))
         .toList();
   }
 
@@ -340,11 +339,10 @@ final class TargetReplicas {
     return situation.confirmed()
         && (!situation.sourceReachable() || lostPeers.areMissing() || isConnectedToSource(report))
         && disks(report)
-            .allMatch(
-                v ->
-                    v.disk().is(UP_TO_DATE)
-                        || (v.disk().is(CONSISTENT)
-                            && (situation.waited() || Boolean.FALSE.equals(v.quorum()))));
+            .allMatch(v ->
+                v.disk().is(UP_TO_DATE)
+                    || (v.disk().is(CONSISTENT)
+                        && (situation.waited() || Boolean.FALSE.equals(v.quorum()))));
   }
 
   boolean isAtTarget(String node) {

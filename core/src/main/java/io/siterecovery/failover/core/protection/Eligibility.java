@@ -143,11 +143,10 @@ public final class Eligibility {
     }
     subject.claims().entrySet().stream()
         .filter(entry -> entry.getValue().state())
-        .forEach(
-            entry ->
-                faults.add(
-                    "PVC %s for %s: holds the VM's TPM, EFI or changed block tracking state, which the DRBD Operator cannot replicate; disable persistent TPM and EFI, and changed block tracking"
-                        .formatted(entry.getKey(), vm)));
+        .forEach(entry ->
+            faults.add(
+                "PVC %s for %s: holds the VM's TPM, EFI or changed block tracking state, which the DRBD Operator cannot replicate; disable persistent TPM and EFI, and changed block tracking"
+                    .formatted(entry.getKey(), vm)));
     if (volumes.isEmpty() && faults.isEmpty()) {
       faults.add(vm + " has no disks to protect");
     }
@@ -182,11 +181,10 @@ public final class Eligibility {
     List<String> faults = new ArrayList<>(endpoints(policy));
     Stream.of(policy.spec().primaryCluster(), policy.spec().drCluster())
         .filter(site -> !sites.contains(site.name()))
-        .forEach(
-            site ->
-                faults.add(
-                    "%s is not a cluster of this deployment (clusters: %s)"
-                        .formatted(UserText.line(site.name()), String.join(" and ", sites))));
+        .forEach(site ->
+            faults.add(
+                "%s is not a cluster of this deployment (clusters: %s)"
+                    .formatted(UserText.line(site.name()), String.join(" and ", sites))));
     return faults;
   }
 
@@ -194,11 +192,10 @@ public final class Eligibility {
   private static List<String> endpoints(Policy policy) {
     return Stream.of(policy.spec().primaryCluster(), policy.spec().drCluster())
         .filter(site -> !site.hasValidEndpoint())
-        .map(
-            site ->
-                "replicationEndpoint %s of DRBDReplicationPolicy %s must be <host>:<port> with a port from 7000 to 7999"
-                    .formatted(
-                        UserText.line(String.valueOf(site.replicationEndpoint())), policy.name()))
+        .map(site ->
+            "replicationEndpoint %s of DRBDReplicationPolicy %s must be <host>:<port> with a port from 7000 to 7999"
+                .formatted(
+                    UserText.line(String.valueOf(site.replicationEndpoint())), policy.name()))
         .toList();
   }
 

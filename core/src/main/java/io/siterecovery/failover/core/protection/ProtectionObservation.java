@@ -280,16 +280,13 @@ public record ProtectionObservation(
   /** The operator's message about a volume that it cannot provide. */
   Optional<String> operatorFault() {
     return volumes.stream()
-        .flatMap(
-            volume ->
-                volume
-                    .replicas()
-                    .filter(replica -> replica.is("Failed"))
-                    .map(
-                        replica ->
-                            "DRBDVolume %s on %s: %s"
-                                .formatted(
-                                    volume.disk().volume(), replica.cluster(), reason(replica))))
+        .flatMap(volume ->
+            volume
+                .replicas()
+                .filter(replica -> replica.is("Failed"))
+                .map(replica ->
+                    "DRBDVolume %s on %s: %s"
+                        .formatted(volume.disk().volume(), replica.cluster(), reason(replica))))
         .findFirst();
   }
 

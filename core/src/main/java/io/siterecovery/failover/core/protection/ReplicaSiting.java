@@ -67,10 +67,9 @@ public record ReplicaSiting(
     return neighbors.stream()
         .flatMap(other -> other.nearBy().stream())
         .distinct()
-        .allMatch(
-            key ->
-                neighbors.stream()
-                    .anyMatch(other -> other.nearBy().contains(key) && shares(node, other, key)));
+        .allMatch(key ->
+            neighbors.stream()
+                .anyMatch(other -> other.nearBy().contains(key) && shares(node, other, key)));
   }
 
   private boolean hasRoom(String node) {

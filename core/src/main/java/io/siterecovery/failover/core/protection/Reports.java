@@ -135,9 +135,8 @@ final class Reports {
             observed.replicas())
         .filter(replica -> !replica.terminating().isEmpty())
         .findFirst()
-        .map(
-            replica ->
-                ReplicaMessages.terminating(replica.terminating().getFirst(), replica.cluster()));
+        .map(replica ->
+            ReplicaMessages.terminating(replica.terminating().getFirst(), replica.cluster()));
   }
 
   static String deletedVm(ProtectionRequestStatus status) {

@@ -247,14 +247,13 @@ final class Unprotection {
         .replicas()
         .filter(replica -> !replica.reachable())
         .findFirst()
-        .map(
-            notReporting ->
-                report(
-                    status,
-                    "the VM is no longer protected; waiting for "
-                        + notReporting.cluster()
-                        + ", which still has DRBDVolumes",
-                    observed))
+        .map(notReporting ->
+            report(
+                status,
+                "the VM is no longer protected; waiting for "
+                    + notReporting.cluster()
+                    + ", which still has DRBDVolumes",
+                observed))
         .orElseGet(RemoveFinalizer::new);
   }
 

@@ -55,13 +55,12 @@ public final class VolumeSpecs {
     Replica other = volume.otherThan(replica);
     return Optional.ofNullable(other.status().endpoint())
         .filter(endpoint -> !endpoint.isEmpty())
-        .map(
-            endpoint ->
-                new Peer(
-                    other.cluster(),
-                    endpoint,
-                    other.status().nodeName(),
-                    secretName(volume.disk().volume())));
+        .map(endpoint ->
+            new Peer(
+                other.cluster(),
+                endpoint,
+                other.status().nodeName(),
+                secretName(volume.disk().volume())));
   }
 
   private static DrbdVolumeSpec with(DrbdVolumeSpec spec, @Nullable Peer peer, boolean cutover) {

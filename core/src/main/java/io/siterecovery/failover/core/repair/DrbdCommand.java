@@ -178,9 +178,8 @@ public record DrbdCommand(
   private Optional<String> failure() {
     return Optional.ofNullable(replica.state().lastAction())
         .filter(last -> last.action().known().equals(action))
-        .filter(
-            last ->
-                last.outcome().is(ActionOutcome.REFUSED) || last.outcome().is(ActionOutcome.FAILED))
+        .filter(last ->
+            last.outcome().is(ActionOutcome.REFUSED) || last.outcome().is(ActionOutcome.FAILED))
         .map(last -> "the node agent could not run the action: " + last.message());
   }
 

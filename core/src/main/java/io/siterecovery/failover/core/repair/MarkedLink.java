@@ -29,10 +29,9 @@ public record MarkedLink(NodeReport replica, Peer peer) {
             && Links.outOfSync(peer) > 0
             && replica.state().volumes().stream().allMatch(v -> isComplete(v.disk()))
             && peer.volumes().stream()
-                .allMatch(
-                    v ->
-                        v.replication().is(ESTABLISHED)
-                            && (isComplete(v.peerDisk()) || isLeftOut(replica, v)));
+                .allMatch(v ->
+                    v.replication().is(ESTABLISHED)
+                        && (isComplete(v.peerDisk()) || isLeftOut(replica, v)));
     return marked ? Optional.of(new MarkedLink(replica, peer)) : Optional.empty();
   }
 
@@ -102,13 +101,12 @@ public record MarkedLink(NodeReport replica, Peer peer) {
         .filter(end -> end.peer().role().is(SECONDARY))
         .filter(end -> end.repair(reports).isEmpty() && repair(reports).isEmpty())
         .filter(end -> end.leavesPeerOut() || other.filter(o -> needsVerify(o.peer())).isEmpty())
-        .map(
-            end ->
-                new BlockDifference(
-                    end.replica(),
-                    end.peer(),
-                    end.otherEnd(reports).map(back -> back.replica().cluster()),
-                    bytes));
+        .map(end ->
+            new BlockDifference(
+                end.replica(),
+                end.peer(),
+                end.otherEnd(reports).map(back -> back.replica().cluster()),
+                bytes));
   }
 
   private Optional<MarkedLink> primaryEnd(Optional<MarkedLink> other) {
@@ -148,11 +146,10 @@ public record MarkedLink(NodeReport replica, Peer peer) {
   private Optional<MarkedLink> otherEnd(List<NodeReport> reports) {
     return reports.stream()
         .filter(report -> report.node().equals(peer.name()))
-        .flatMap(
-            report ->
-                report.state().peers().stream()
-                    .filter(back -> back.name().equals(replica.node()))
-                    .map(back -> new MarkedLink(report, back)))
+        .flatMap(report ->
+            report.state().peers().stream()
+                .filter(back -> back.name().equals(replica.node()))
+                .map(back -> new MarkedLink(report, back)))
         .findFirst();
   }
 

@@ -36,12 +36,11 @@ public final class MismatchedLinks {
     return candidates.stream()
         .filter(standby -> !standby.cluster().equals(active))
         .filter(standby -> standby.state().role().is(Role.SECONDARY))
-        .flatMap(
-            standby ->
-                candidates.stream()
-                    .filter(other -> other.cluster().equals(active))
-                    .filter(other -> other.state().resource().equals(standby.state().resource()))
-                    .flatMap(other -> connects(standby, other)))
+        .flatMap(standby ->
+            candidates.stream()
+                .filter(other -> other.cluster().equals(active))
+                .filter(other -> other.state().resource().equals(standby.state().resource()))
+                .flatMap(other -> connects(standby, other)))
         .toList();
   }
 

@@ -35,11 +35,10 @@ public record RefusedLinks(Replication replication, Instant now) {
   public boolean isolate(ClusterId site) {
     return replicas()
         .filter(replica -> replica.cluster().equals(site))
-        .anyMatch(
-            one ->
-                replication.reportsOf(one.state().resource(), site).stream()
-                    .filter(NodeReport::hasDisk)
-                    .allMatch(this::isCutOff));
+        .anyMatch(one ->
+            replication.reportsOf(one.state().resource(), site).stream()
+                .filter(NodeReport::hasDisk)
+                .allMatch(this::isCutOff));
   }
 
   /** A part of a group keeps the reports of the whole group, so they are filtered here. */

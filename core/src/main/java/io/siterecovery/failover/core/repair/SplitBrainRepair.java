@@ -167,9 +167,8 @@ public final class SplitBrainRepair {
         there.stream().filter(replica -> replica.state().role().is(PRIMARY)).toList();
     List<NodeReport> latest = inUse.isEmpty() ? there : inUse;
     return replicas.stream()
-        .filter(
-            replica ->
-                latest.contains(replica) || latest.stream().anyMatch(o -> follows(replica, o)))
+        .filter(replica ->
+            latest.contains(replica) || latest.stream().anyMatch(o -> follows(replica, o)))
         .toList();
   }
 

@@ -77,14 +77,11 @@ public record StuckReplicas(Replication replication, Instant now) {
   public List<BlockDifference> differences(ClusterId site) {
     Map<String, BlockDifference> byId = new LinkedHashMap<>();
     replication.reports().stream()
-        .flatMap(
-            replica ->
-                replica.state().peers().stream()
-                    .flatMap(peer -> MarkedLink.of(replica, peer).stream()))
+        .flatMap(replica ->
+            replica.state().peers().stream().flatMap(peer -> MarkedLink.of(replica, peer).stream()))
         .filter(link -> isCurrent(link.replica()))
-        .flatMap(
-            link ->
-                link.difference(replication.reportsOf(link.replica().state().resource())).stream())
+        .flatMap(link ->
+            link.difference(replication.reportsOf(link.replica().state().resource())).stream())
         .filter(found -> found.primary().cluster().equals(site) && isCurrent(found.primary()))
         .forEach(found -> byId.putIfAbsent(found.id(), found));
     return List.copyOf(byId.values());
@@ -92,15 +89,14 @@ public record StuckReplicas(Replication replication, Instant now) {
 
   private Stream<DrbdCommand> repairs(BiFunction<NodeReport, Peer, Optional<DrbdCommand>> ofLink) {
     return current()
-        .mapMulti(
-            (replica, found) -> {
-              for (Peer peer : replica.state().peers()) {
-                ofLink
-                    .apply(replica, peer)
-                    .filter(repair -> mayRunNow(repair, replica, peer))
-                    .ifPresent(found);
-              }
-            });
+        .mapMulti((replica, found) -> {
+          for (Peer peer : replica.state().peers()) {
+            ofLink
+                .apply(replica, peer)
+                .filter(repair -> mayRunNow(repair, replica, peer))
+                .ifPresent(found);
+          }
+        });
   }
 
   private Optional<DrbdCommand> restartOfResync(NodeReport replica, Peer peer) {
@@ -169,9 +165,8 @@ public record StuckReplicas(Replication replication, Instant now) {
   private Stream<NodeReport> closedPrimaries() {
     return current()
         .filter(StuckReplicas::isPrimary)
-        .filter(
-            replica ->
-                replica.state().volumes().stream().allMatch(v -> Boolean.FALSE.equals(v.open())));
+        .filter(replica ->
+            replica.state().volumes().stream().allMatch(v -> Boolean.FALSE.equals(v.open())));
   }
 
   private static Instant isLeftoverFrom(NodeReport replica) {

@@ -81,10 +81,9 @@ public final class LostHosts {
         .hosts()
         .filter(host -> hosts.contains(host.node()))
         .map(Host::heartbeat)
-        .noneMatch(
-            heartbeat ->
-                heartbeat instanceof Heartbeat.Received received
-                    && Freshness.REPORT.isAlive(received.appendedAt(), now));
+        .noneMatch(heartbeat ->
+            heartbeat instanceof Heartbeat.Received received
+                && Freshness.REPORT.isAlive(received.appendedAt(), now));
   }
 
   private static List<NodeReport> reporting(Replication replication, ClusterId site, Instant now) {

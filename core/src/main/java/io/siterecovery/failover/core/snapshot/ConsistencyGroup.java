@@ -28,14 +28,13 @@ public final class ConsistencyGroup {
   /** The label alone proves nothing, because it counts only when the volume is created. */
   private static boolean isMember(GroupObservation observed, Disk disk) {
     return handle(disk)
-        .filter(
-            handle ->
-                handle.number() > 0
-                    || handle.resource().startsWith(RESOURCE_PREFIX)
-                    || (handle.resource().startsWith(Restores.RESOURCE_PREFIX)
-                        && label(disk).isPresent())
-                    || observed.replication().reportsOf(handle.resource()).stream()
-                        .anyMatch(report -> report.state().volumes().size() > 1))
+        .filter(handle ->
+            handle.number() > 0
+                || handle.resource().startsWith(RESOURCE_PREFIX)
+                || (handle.resource().startsWith(Restores.RESOURCE_PREFIX)
+                    && label(disk).isPresent())
+                || observed.replication().reportsOf(handle.resource()).stream()
+                    .anyMatch(report -> report.state().volumes().size() > 1))
         .isPresent();
   }
 

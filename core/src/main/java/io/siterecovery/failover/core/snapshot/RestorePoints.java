@@ -78,12 +78,11 @@ public final class RestorePoints {
   /** The disks that a restore brings back. */
   public static List<GroupVolume> disks(GroupObservation observed) {
     return observed.replication().volumes().stream()
-        .filter(
-            volume ->
-                member(observed, volume.vm())
-                    .filter(vm -> !SnapshotPolicy.isOfDrbdOperator(vm))
-                    .filter(vm -> SnapshotManifests.disks(vm).contains(volume.pvc()))
-                    .isPresent())
+        .filter(volume ->
+            member(observed, volume.vm())
+                .filter(vm -> !SnapshotPolicy.isOfDrbdOperator(vm))
+                .filter(vm -> SnapshotManifests.disks(vm).contains(volume.pvc()))
+                .isPresent())
         .toList();
   }
 
@@ -153,11 +152,10 @@ public final class RestorePoints {
         .inventory()
         .filter(_ -> !volumes.isEmpty() && observed.sites().stream().anyMatch(Site::known))
         .filter(linstor -> linstor.disks().keySet().containsAll(volumes))
-        .filter(
-            linstor ->
-                own.stream()
-                    .filter(one -> one.state() == State.READY)
-                    .allMatch(one -> linstor.after().contains(one.uid())))
+        .filter(linstor ->
+            own.stream()
+                .filter(one -> one.state() == State.READY)
+                .allMatch(one -> linstor.after().contains(one.uid())))
         .map(linstor -> points(attempts, volumes, linstor));
   }
 
@@ -180,12 +178,11 @@ public final class RestorePoints {
       attempts.stream()
           .min(Comparator.comparing((Attempt one) -> one.distance(snapshot)))
           .filter(one -> one.distance(snapshot).compareTo(SnapshotManifests.MAX_DURATION) <= 0)
-          .ifPresent(
-              one ->
-                  matched.merge(
-                      one,
-                      snapshot,
-                      (a, b) -> one.distance(a).compareTo(one.distance(b)) <= 0 ? a : b));
+          .ifPresent(one ->
+              matched.merge(
+                  one,
+                  snapshot,
+                  (a, b) -> one.distance(a).compareTo(one.distance(b)) <= 0 ? a : b));
     }
     return matched;
   }
@@ -194,14 +191,13 @@ public final class RestorePoints {
       Attempt attempt, Map<String, Map<Attempt, DiskSnapshot>> byPvc, Set<String> online) {
     List<String> lacking = new ArrayList<>();
     List<Set<String>> nodes = new ArrayList<>();
-    byPvc.forEach(
-        (pvc, matched) -> {
-          DiskSnapshot found = matched.get(attempt);
-          if (found == null) {
-            lacking.add(pvc);
-          }
-          nodes.add(found == null ? Set.of() : found.nodes());
-        });
+    byPvc.forEach((pvc, matched) -> {
+      DiskSnapshot found = matched.get(attempt);
+      if (found == null) {
+        lacking.add(pvc);
+      }
+      nodes.add(found == null ? Set.of() : found.nodes());
+    });
     return new Point(
         attempt.to(),
         lacking,
@@ -216,10 +212,9 @@ public final class RestorePoints {
   private List<ClusterId> sitesWith(List<Set<String>> nodesOfDisks, Predicate<String> counts) {
     return observed.sites().stream()
         .filter(Site::known)
-        .filter(
-            site ->
-                nodesOfDisks.stream()
-                    .allMatch(nodes -> nodes.stream().filter(counts).anyMatch(n -> has(site, n))))
+        .filter(site ->
+            nodesOfDisks.stream()
+                .allMatch(nodes -> nodes.stream().filter(counts).anyMatch(n -> has(site, n))))
         .map(Site::cluster)
         .toList();
   }

@@ -36,13 +36,11 @@ public final class RestoredDisks {
         .flatMap(disk -> disk.pv().map(PersistentVolumeFact::volumeHandle).stream())
         .map(handle -> VolumeHandle.of(handle).resource())
         .filter(resource -> resource.startsWith(Restores.RESOURCE_PREFIX))
-        .filter(
-            resource ->
-                observed.sites().stream()
-                    .anyMatch(
-                        site ->
-                            observed.replication().reportsOf(resource, site.cluster()).stream()
-                                .noneMatch(NodeReport::hasDisk)))
+        .filter(resource ->
+            observed.sites().stream()
+                .anyMatch(site ->
+                    observed.replication().reportsOf(resource, site.cluster()).stream()
+                        .noneMatch(NodeReport::hasDisk)))
         .distinct()
         .toList();
   }

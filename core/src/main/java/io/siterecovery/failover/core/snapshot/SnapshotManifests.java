@@ -77,10 +77,9 @@ public final class SnapshotManifests {
             vms.stream()
                 .map(SnapshotManifests::shortened)
                 .gather(Gatherers.windowFixed(VMS_PER_SELECTOR))
-                .map(
-                    some ->
-                        "%s,%1$s!=%s,%s in (%s)"
-                            .formatted(GROUP, label(group), VM, String.join(",", some))))
+                .map(some ->
+                    "%s,%1$s!=%s,%s in (%s)"
+                        .formatted(GROUP, label(group), VM, String.join(",", some))))
         .toList();
   }
 
@@ -181,20 +180,19 @@ public final class SnapshotManifests {
             : groupResult(object.path("status"), now.isAfter(requested.plus(DEADLINE)));
     return time(metadata.path("annotations").path(ApiGroups.SCHEDULED_FOR))
         .filter(due -> name.equals(name(vm, due)) && !metadata.has("deletionTimestamp"))
-        .map(
-            due ->
-                new Snapshot(
-                    site,
-                    kind,
-                    name,
-                    metadata.path("uid").asText(),
-                    vm,
-                    due,
-                    result.state(),
-                    requested,
-                    time(object.at("/status/creationTime")).orElse(requested),
-                    UserText.line(result.problem(), MAX_PROBLEM),
-                    metadata.path("annotations").path(LAYOUT).asText()));
+        .map(due ->
+            new Snapshot(
+                site,
+                kind,
+                name,
+                metadata.path("uid").asText(),
+                vm,
+                due,
+                result.state(),
+                requested,
+                time(object.at("/status/creationTime")).orElse(requested),
+                UserText.line(result.problem(), MAX_PROBLEM),
+                metadata.path("annotations").path(LAYOUT).asText()));
   }
 
   private record Result(State state, String problem) {}

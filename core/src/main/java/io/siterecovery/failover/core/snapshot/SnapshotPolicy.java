@@ -64,15 +64,11 @@ public record SnapshotPolicy(
     RestorePoints points = new RestorePoints(observed);
     Map<String, List<Snapshot>> byVm = observed.snapshots().byVm();
     return members().stream()
-        .flatMap(
-            vm ->
-                points.of(vm.name(), List.of()).stream()
-                    .map(
-                        own ->
-                            new Retention(
-                                Math.min(schedule.keep(), limit), limit, own, testedTimes(vm)))
-                    .flatMap(
-                        rule -> rule.surplus(byVm.getOrDefault(vm.name(), List.of())).stream()))
+        .flatMap(vm ->
+            points.of(vm.name(), List.of()).stream()
+                .map(own ->
+                    new Retention(Math.min(schedule.keep(), limit), limit, own, testedTimes(vm)))
+                .flatMap(rule -> rule.surplus(byVm.getOrDefault(vm.name(), List.of())).stream()))
         .toList();
   }
 

@@ -103,10 +103,9 @@ public final class SnapshotReport {
         .filter(one -> !SnapshotPreflight.isPaused(observed, one.resource()))
         .map(one -> "linstor snapshot delete %s %s".formatted(one.resource(), one.name()))
         .min(Comparator.naturalOrder())
-        .map(
-            command ->
-                "A snapshot of a disk of %s was interrupted. It cannot be restored, and takes up space. Run: %s"
-                    .formatted(observed.group(), command));
+        .map(command ->
+            "A snapshot of a disk of %s was interrupted. It cannot be restored, and takes up space. Run: %s"
+                .formatted(observed.group(), command));
   }
 
   public static Optional<Instant> newest(List<MemberStatus> members) {
@@ -159,9 +158,8 @@ public final class SnapshotReport {
     return stored()
         .flatMap(status -> TYPE.in(status.conditions()).stream())
         .findFirst()
-        .map(
-            was ->
-                GroupConditions.condition(TYPE.type(), was.status(), was.reason(), was.message()))
+        .map(was ->
+            GroupConditions.condition(TYPE.type(), was.status(), was.reason(), was.message()))
         .orElseGet(SnapshotReport::pending);
   }
 
@@ -214,23 +212,21 @@ public final class SnapshotReport {
   private Optional<Condition> notRestorable(List<Member> vms) {
     List<Member> affected =
         vms.stream()
-            .filter(
-                vm ->
-                    newestPoint(vm)
-                        .filter(one -> one.usable().isEmpty() || !points().without(one).isEmpty())
-                        .isPresent())
+            .filter(vm ->
+                newestPoint(vm)
+                    .filter(one -> one.usable().isEmpty() || !points().without(one).isEmpty())
+                    .isPresent())
             .toList();
     return affected.stream()
         .findFirst()
-        .map(
-            vm ->
-                problem(
-                    "NotRestorable",
-                    (affected.size() > 1
-                            ? "the newest snapshots of %s cannot be restored at both sites: "
-                                .formatted(UserText.names(affected, Member::name))
-                            : "")
-                        + whyNotRestorable(vm, newestPoint(vm).orElseThrow())));
+        .map(vm ->
+            problem(
+                "NotRestorable",
+                (affected.size() > 1
+                        ? "the newest snapshots of %s cannot be restored at both sites: "
+                            .formatted(UserText.names(affected, Member::name))
+                        : "")
+                    + whyNotRestorable(vm, newestPoint(vm).orElseThrow())));
   }
 
   private String whyNotRestorable(Member vm, Point point) {
@@ -260,12 +256,10 @@ public final class SnapshotReport {
                     .formatted(UserText.names(point.lacking(), pvc -> pvc)),
             obstacle(vm)
                 .map("A new one has to wait: "::concat)
-                .or(
-                    () ->
-                        standIn.map(
-                            last ->
-                                "Unless a new one follows, delete %s %s on %s to try again"
-                                    .formatted(last.kind().kind(), last.name(), last.site())))
+                .or(() ->
+                    standIn.map(last ->
+                        "Unless a new one follows, delete %s %s on %s to try again"
+                            .formatted(last.kind().kind(), last.name(), last.site())))
                 .orElse("A new one is being taken"));
   }
 
@@ -275,27 +269,21 @@ public final class SnapshotReport {
     }
     return vms.stream()
         .filter(vm -> verified(vm.name()).isEmpty())
-        .flatMap(
-            vm ->
-                observed
-                    .snapshots()
-                    .unreadable()
-                    .map("LINSTOR cannot be read: "::concat)
-                    .or(
-                        () ->
-                            points()
-                                .unresolved(vm.name())
-                                .map(d -> d.describe() + ": " + d.fault()))
-                    .or(() -> observed.snapshots().obstacle())
-                    .stream())
+        .flatMap(vm ->
+            observed
+                .snapshots()
+                .unreadable()
+                .map("LINSTOR cannot be read: "::concat)
+                .or(() -> points().unresolved(vm.name()).map(d -> d.describe() + ": " + d.fault()))
+                .or(() -> observed.snapshots().obstacle())
+                .stream())
         .findFirst()
-        .map(
-            why ->
-                GroupConditions.condition(
-                    TYPE.type(),
-                    "Unknown",
-                    "Unverified",
-                    "it is not known whether the snapshots can be restored. " + why));
+        .map(why ->
+            GroupConditions.condition(
+                TYPE.type(),
+                "Unknown",
+                "Unverified",
+                "it is not known whether the snapshots can be restored. " + why));
   }
 
   /** Empty while LINSTOR is about to be read. */
@@ -310,15 +298,14 @@ public final class SnapshotReport {
     }
     String message =
         bySites.entrySet().stream()
-            .map(
-                at ->
-                    " that can be restored %s %s%s"
-                        .formatted(
-                            at.getKey().size() == 1 ? "only at" : "at",
-                            names(at.getKey()),
-                            bySites.size() == 1
-                                ? ""
-                                : " (%s)".formatted(UserText.names(at.getValue(), Member::name))))
+            .map(at ->
+                " that can be restored %s %s%s"
+                    .formatted(
+                        at.getKey().size() == 1 ? "only at" : "at",
+                        names(at.getKey()),
+                        bySites.size() == 1
+                            ? ""
+                            : " (%s)".formatted(UserText.names(at.getValue(), Member::name))))
             .collect(Collectors.joining(", or one", "each VM has a recent snapshot", ""));
     List<Snapshot> unfrozen =
         vms.stream()

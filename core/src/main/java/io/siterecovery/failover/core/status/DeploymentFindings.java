@@ -88,9 +88,8 @@ public final class DeploymentFindings {
     return items(state.zone().conditions())
         .filter(one -> one.type().equals(ZoneConditions.KAFKA))
         .findFirst()
-        .filter(
-            kafka ->
-                !kafka.reason().equals(ZoneConditions.RECONNECTING) || state.lostSite().isEmpty())
+        .filter(kafka ->
+            !kafka.reason().equals(ZoneConditions.RECONNECTING) || state.lostSite().isEmpty())
         .map(ZoneConditions::kafkaFinding);
   }
 
@@ -153,12 +152,11 @@ public final class DeploymentFindings {
       case NO_SECOND_REPLICA ->
           lost.isPresent()
               || state.sites().stream()
-                  .anyMatch(
-                      site ->
-                          state
-                              .site(site)
-                              .filter(status -> status.verdict().equals("LinkDown"))
-                              .isPresent());
+                  .anyMatch(site ->
+                      state
+                          .site(site)
+                          .filter(status -> status.verdict().equals("LinkDown"))
+                          .isPresent());
       // A site that has just become unreachable still counts as healthy for some seconds.
       case FAILBACK_PENDING ->
           !state.runs().isEmpty() || !state.areSitesHealthy() || !state.complete();
@@ -174,25 +172,23 @@ public final class DeploymentFindings {
       return Optional.empty();
     }
     return Optional.ofNullable(risk.since())
-        .or(
-            () ->
-                ConditionType.REPLICATION_HEALTHY
-                    .in(group.status().conditions())
-                    .map(Condition::lastTransitionTime))
+        .or(() ->
+            ConditionType.REPLICATION_HEALTHY
+                .in(group.status().conditions())
+                .map(Condition::lastTransitionTime))
         .filter(inSync -> inSync.plusSeconds(objective).isBefore(state.now()))
-        .map(
-            inSync ->
-                FindingType.RECOVERY_POINT_MISSED
-                    .raise(
-                        group.subject(),
-                        "%s misses its recovery point objective of %s"
-                            .formatted(group.id(), DurationText.of(objective)))
-                    .withSince(inSync.plusSeconds(objective))
-                    .withDetails(
-                        List.of(
-                            "It was last known to be in sync at "
-                                + inSync.truncatedTo(ChronoUnit.SECONDS)))
-                    .withAction(Action.of(Action.EXPLAIN)));
+        .map(inSync ->
+            FindingType.RECOVERY_POINT_MISSED
+                .raise(
+                    group.subject(),
+                    "%s misses its recovery point objective of %s"
+                        .formatted(group.id(), DurationText.of(objective)))
+                .withSince(inSync.plusSeconds(objective))
+                .withDetails(
+                    List.of(
+                        "It was last known to be in sync at "
+                            + inSync.truncatedTo(ChronoUnit.SECONDS)))
+                .withAction(Action.of(Action.EXPLAIN)));
   }
 
   /** A plan that is not ready because of a group has that group's finding. */
@@ -201,23 +197,19 @@ public final class DeploymentFindings {
     return ConditionType.READY
         .problemIn(plan.conditions())
         .filter(ready -> ready.reason().equals("Invalid"))
-        .map(
-            ready ->
-                FindingType.PLAN_INVALID
-                    .raise(subject, "Plan %s is invalid".formatted(name))
-                    .withDetails(firstLine(ready.message())))
-        .or(
-            () ->
-                ConditionType.MEETS_OBJECTIVE
-                    .problemIn(plan.conditions())
-                    .map(
-                        slow ->
-                            FindingType.OVER_OBJECTIVE
-                                .raise(
-                                    subject,
-                                    "Plan %s would miss its recovery time objective"
-                                        .formatted(name))
-                                .withDetails(firstLine(slow.message()))));
+        .map(ready ->
+            FindingType.PLAN_INVALID
+                .raise(subject, "Plan %s is invalid".formatted(name))
+                .withDetails(firstLine(ready.message())))
+        .or(() ->
+            ConditionType.MEETS_OBJECTIVE
+                .problemIn(plan.conditions())
+                .map(slow ->
+                    FindingType.OVER_OBJECTIVE
+                        .raise(
+                            subject,
+                            "Plan %s would miss its recovery time objective".formatted(name))
+                        .withDetails(firstLine(slow.message()))));
   }
 
   private List<Finding> ofDeployment() {
@@ -239,17 +231,15 @@ public final class DeploymentFindings {
     }
     state
         .cordoned()
-        .ifPresent(
-            why ->
-                found.add(
-                    FindingType.MAINTENANCE.raise(
-                        null, "Maintenance mode is on, so planned failovers are refused: " + why)));
+        .ifPresent(why ->
+            found.add(
+                FindingType.MAINTENANCE.raise(
+                    null, "Maintenance mode is on, so planned failovers are refused: " + why)));
     if (items(state.zone().limits())
-        .anyMatch(
-            one ->
-                Set.of("groups", "virtualMachines").contains(one.name())
-                    && one.limit() != null
-                    && one.used() >= one.limit())) {
+        .anyMatch(one ->
+            Set.of("groups", "virtualMachines").contains(one.name())
+                && one.limit() != null
+                && one.used() >= one.limit())) {
       found.add(
           FindingType.LIMIT_REACHED.raise(
               null,

@@ -126,12 +126,11 @@ public record DeploymentState(
     return !groups.isEmpty()
         && groups.stream().allMatch(ReportedGroup::isSound)
         && items(zone.sites())
-            .allMatch(
-                site ->
-                    site.verdict().equals("Healthy")
-                        || (site.verdict().equals("AgentsDown")
-                            && site.since() != null
-                            && now.isBefore(site.since().plus(Freshness.RESTART_LIMIT))));
+            .allMatch(site ->
+                site.verdict().equals("Healthy")
+                    || (site.verdict().equals("AgentsDown")
+                        && site.since() != null
+                        && now.isBefore(site.since().plus(Freshness.RESTART_LIMIT))));
   }
 
   boolean areSitesHealthy() {

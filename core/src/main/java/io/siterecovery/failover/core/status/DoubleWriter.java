@@ -15,12 +15,11 @@ public record DoubleWriter(String vm, Optional<ClusterId> stoppingAt, Optional<C
   public String nextStep(String namespace) {
     return stoppingAt
         .map(site -> "%s is being stopped on %s".formatted(vm, site))
-        .orElseGet(
-            () ->
-                "Stop %s on %s now: %s"
-                    .formatted(
-                        vm,
-                        standby.map(ClusterId::name).orElse("one of the sites"),
-                        Commands.stopVm(vm, namespace)));
+        .orElseGet(() ->
+            "Stop %s on %s now: %s"
+                .formatted(
+                    vm,
+                    standby.map(ClusterId::name).orElse("one of the sites"),
+                    Commands.stopVm(vm, namespace)));
   }
 }

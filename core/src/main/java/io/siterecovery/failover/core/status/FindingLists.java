@@ -29,12 +29,11 @@ public final class FindingLists {
     return byKey(found).values().stream()
         .sorted(URGENCY)
         .limit(Finding.MAX_FINDINGS)
-        .map(
-            one ->
-                one.since() != null
-                    ? one
-                    : one.withSince(
-                        Optional.ofNullable(before.get(one.key())).map(Finding::since).orElse(now)))
+        .map(one ->
+            one.since() != null
+                ? one
+                : one.withSince(
+                    Optional.ofNullable(before.get(one.key())).map(Finding::since).orElse(now)))
         .toList();
   }
 

@@ -184,14 +184,13 @@ public final class GroupFindings {
     context.sites().stream()
         .filter(site -> context.unreachable().contains(site) && !runsAlone)
         .findFirst()
-        .ifPresent(
-            site ->
-                found.add(
-                    raise(
-                            FindingType.NOT_ANSWERING,
-                            "the control plane cannot read " + site,
-                            ConditionType.READY_FOR_FAILOVER)
-                        .withAction(EXPLAIN)));
+        .ifPresent(site ->
+            found.add(
+                raise(
+                        FindingType.NOT_ANSWERING,
+                        "the control plane cannot read " + site,
+                        ConditionType.READY_FOR_FAILOVER)
+                    .withAction(EXPLAIN)));
     if (context.unreachable().contains(active)) {
       notRecoverable();
       return;
@@ -250,12 +249,11 @@ public final class GroupFindings {
                 + active
                 + cause.map(node -> " while " + node.name() + " is down").orElse(""),
             vm -> vm.availability() == Availability.CANNOT_WRITE)
-        .map(
-            finding ->
-                finding.withAction(
-                    canFailOver
-                        ? Action.emergencyTo(Action.FAIL_OVER, standby, false)
-                        : cause.isEmpty() ? EXPLAIN : null))
+        .map(finding ->
+            finding.withAction(
+                canFailOver
+                    ? Action.emergencyTo(Action.FAIL_OVER, standby, false)
+                    : cause.isEmpty() ? EXPLAIN : null))
         .map(finding -> DiskFindings.withResumeCommands(finding, context.resumeCommands()))
         .or(() -> DiskFindings.paused(group, context.resumeCommands()))
         .ifPresent(found::add);
@@ -280,12 +278,11 @@ public final class GroupFindings {
             "cannot be recovered",
             vm -> ReportedGroup.isNotRecovered(vm) && !group.canStart(vm))
         .map(finding -> FindingBuilder.builder(finding).severity(Finding.CRITICAL).build())
-        .map(
-            finding ->
-                context.unreachable().isEmpty()
-                    ? finding
-                    : SnapshotAdvice.addTo(
-                        finding, group, group.vms().filter(ReportedGroup::isNotRecovered)))
+        .map(finding ->
+            context.unreachable().isEmpty()
+                ? finding
+                : SnapshotAdvice.addTo(
+                    finding, group, group.vms().filter(ReportedGroup::isNotRecovered)))
         .ifPresent(found::add);
     // If the group is failed over, the failback starts these VMs too.
     boolean canStart = group.isReady() && active.equals(context.sites().getFirst());
@@ -357,18 +354,17 @@ public final class GroupFindings {
     }
     ConditionType.REPLICAS_REBUILT
         .in(conditions)
-        .ifPresent(
-            _ ->
-                found.add(
-                    raise(FindingType.REPLICAS_REBUILT, "the new cluster lacks replicas")
-                        .withDetails(
-                            context.rebuilding().stream()
-                                .map(disk -> group.id() + ": " + disk)
-                                .toList())
-                        .withAction(
-                            context.rebuildCommands().isEmpty()
-                                ? null
-                                : Action.run(context.rebuildCommands()))));
+        .ifPresent(_ ->
+            found.add(
+                raise(FindingType.REPLICAS_REBUILT, "the new cluster lacks replicas")
+                    .withDetails(
+                        context.rebuilding().stream()
+                            .map(disk -> group.id() + ": " + disk)
+                            .toList())
+                    .withAction(
+                        context.rebuildCommands().isEmpty()
+                            ? null
+                            : Action.run(context.rebuildCommands()))));
   }
 
   /** A group that cannot fail over for a cause found above gets no second finding for it. */
@@ -429,15 +425,14 @@ public final class GroupFindings {
   private void notReady(ConditionType type, String operation) {
     type.in(conditions)
         .filter(ready -> !ready.status().equals("True") && isUnexplained())
-        .ifPresent(
-            ready ->
-                found.add(
-                    Finding.of(
-                            Finding.WARNING,
-                            ready.reason(),
-                            group.subject(),
-                            group.id() + " is not ready for " + operation)
-                        .withDetails(firstLine(ready.message()))));
+        .ifPresent(ready ->
+            found.add(
+                Finding.of(
+                        Finding.WARNING,
+                        ready.reason(),
+                        group.subject(),
+                        group.id() + " is not ready for " + operation)
+                    .withDetails(firstLine(ready.message()))));
   }
 
   private void upkeep() {

@@ -70,14 +70,11 @@ final class NodeFindings {
     }
     String advice =
         node.restartObstacle()
-            .map(
-                why ->
-                    other
-                        .map(
-                            site ->
-                                "%s has to fail over to %s, because %s"
-                                    .formatted(group.id(), site, why))
-                        .orElse("%s cannot restart, because %s".formatted(group.id(), why)))
+            .map(why ->
+                other
+                    .map(site ->
+                        "%s has to fail over to %s, because %s".formatted(group.id(), site, why))
+                    .orElse("%s cannot restart, because %s".formatted(group.id(), why)))
             .orElse("VMs can restart on other nodes of " + node.site());
     Optional<String> target = node.restartObstacle().isEmpty() ? Optional.of(node.site()) : other;
     return hostLost(group, node, advice)
@@ -123,12 +120,10 @@ final class NodeFindings {
     Map<String, List<Finding>> byNode = new TreeMap<>();
     ofGroups.stream()
         .sorted(FindingLists.URGENCY)
-        .forEach(
-            one ->
-                byNode
-                    .computeIfAbsent(
-                        Objects.requireNonNull(one.about()).name(), _ -> new ArrayList<>())
-                    .add(one));
+        .forEach(one ->
+            byNode
+                .computeIfAbsent(Objects.requireNonNull(one.about()).name(), _ -> new ArrayList<>())
+                .add(one));
     return byNode.values().stream().map(NodeFindings::merge).toList();
   }
 

@@ -93,11 +93,9 @@ record OperationFindings(DeploymentState state) {
         .withDetails(firstLine(status.described()))
         .withAction(
             approval
-                .map(
-                    one ->
-                        Action.named(
-                            Action.APPROVE,
-                            items(status.awaited()).count() > 1 ? one.step() : null))
+                .map(one ->
+                    Action.named(
+                        Action.APPROVE, items(status.awaited()).count() > 1 ? one.step() : null))
                 .orElse(Action.of(Action.DECIDE)));
   }
 
@@ -105,15 +103,13 @@ record OperationFindings(DeploymentState state) {
     Set<String> pending = run.pendingGroups();
     return state.groups().stream()
         .filter(group -> pending.contains(group.id().toString()))
-        .flatMap(
-            group ->
-                group
-                    .vms()
-                    .filter(
-                        vm ->
-                            vm.availability() != Availability.RUNNING
-                                && vm.availability() != Availability.STOPPED)
-                    .map(vm -> Subject.vm(group.id().namespace(), vm.name())))
+        .flatMap(group ->
+            group
+                .vms()
+                .filter(vm ->
+                    vm.availability() != Availability.RUNNING
+                        && vm.availability() != Availability.STOPPED)
+                .map(vm -> Subject.vm(group.id().namespace(), vm.name())))
         .toList();
   }
 

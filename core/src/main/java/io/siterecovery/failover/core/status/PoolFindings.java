@@ -139,14 +139,11 @@ final class PoolFindings {
     boolean wasUnknown = stored(FindingType.POOL_UNKNOWN).isPresent();
     List<PoolReading> unknown =
         pools.stream()
-            .filter(
-                pool ->
-                    pool.failure()
-                        .filter(
-                            failure ->
-                                wasUnknown
-                                    || !state.now().isBefore(failure.since().plus(UNKNOWN_LIMIT)))
-                        .isPresent())
+            .filter(pool ->
+                pool.failure()
+                    .filter(failure ->
+                        wasUnknown || !state.now().isBefore(failure.since().plus(UNKNOWN_LIMIT)))
+                    .isPresent())
             .toList();
     if (unknown.isEmpty()) {
       return Optional.empty();

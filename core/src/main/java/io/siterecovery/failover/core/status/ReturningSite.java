@@ -34,23 +34,20 @@ final class ReturningSite {
   /** Only the stored findings remember that a site was down. */
   static Optional<Finding> of(DeploymentState state) {
     return items(state.zone().findings())
-        .filter(
-            one ->
-                Set.of(FindingType.SITE_DOWN, FindingType.RETURNING).contains(FindingType.of(one)))
+        .filter(one ->
+            Set.of(FindingType.SITE_DOWN, FindingType.RETURNING).contains(FindingType.of(one)))
         .findFirst()
-        .flatMap(
-            before ->
-                state
-                    .site(Objects.requireNonNull(before.about()).name())
-                    .filter(site -> answers(state, site))
-                    .flatMap(
-                        site ->
-                            finding(
-                                state,
-                                site,
-                                FindingType.of(before) == FindingType.RETURNING
-                                    ? Objects.requireNonNullElse(before.since(), state.now())
-                                    : state.now())));
+        .flatMap(before ->
+            state
+                .site(Objects.requireNonNull(before.about()).name())
+                .filter(site -> answers(state, site))
+                .flatMap(site ->
+                    finding(
+                        state,
+                        site,
+                        FindingType.of(before) == FindingType.RETURNING
+                            ? Objects.requireNonNullElse(before.since(), state.now())
+                            : state.now())));
   }
 
   /** A lost site is also Unknown while the other site cannot tell about it. */
@@ -67,11 +64,8 @@ final class ReturningSite {
   private static Optional<Finding> finding(DeploymentState state, SiteStatus site, Instant since) {
     List<ReportedGroup> behind =
         state.groups().stream()
-            .filter(
-                group ->
-                    !group.isInSync()
-                        && !group.hasDiverged()
-                        && !group.has(FindingType.STAND_ALONE))
+            .filter(group ->
+                !group.isInSync() && !group.hasDiverged() && !group.has(FindingType.STAND_ALONE))
             .toList();
     boolean isUp =
         site.verdict().equals("Healthy")

@@ -41,15 +41,14 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
     // This has no action, because most sites return and a replacement cannot be undone.
     state
         .lostSite()
-        .ifPresent(
-            site ->
-                found.add(
-                    FindingType.LOST_FOR_GOOD.raise(
-                        Subject.site(site),
-                        "If %s will never return, %sreplace the site. See: pgctl explain \"replace a site\""
-                            .formatted(
-                                site,
-                                stranded(site).isEmpty() ? "" : "recover its VMs first, then "))));
+        .ifPresent(site ->
+            found.add(
+                FindingType.LOST_FOR_GOOD.raise(
+                    Subject.site(site),
+                    "If %s will never return, %sreplace the site. See: pgctl explain \"replace a site\""
+                        .formatted(
+                            site,
+                            stranded(site).isEmpty() ? "" : "recover its VMs first, then "))));
     List<SiteStatus> warned =
         items(state.zone().sites()).filter(site -> site.warnings() != null).toList();
     if (!warned.isEmpty()) {
@@ -68,26 +67,23 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
     return items(state.zone().conditions())
         .filter(one -> one.type().equals(ZoneConditions.CREDENTIALS.get(index)))
         .findFirst()
-        .map(
-            rejected ->
-                FindingType.CREDENTIAL_REJECTED
-                    .raise(
-                        Subject.site(site), site + " rejects the credential of the control plane")
-                    .withDetails(firstLine(rejected.message()))
-                    .withAction(replaceCredential(site)));
+        .map(rejected ->
+            FindingType.CREDENTIAL_REJECTED
+                .raise(Subject.site(site), site + " rejects the credential of the control plane")
+                .withDetails(firstLine(rejected.message()))
+                .withAction(replaceCredential(site)));
   }
 
   private Optional<Finding> expiry(String site) {
     return Optional.ofNullable(state.credentialExpiry().get(site))
         .filter(at -> at.isBefore(state.now().plus(EXPIRY_NOTICE)))
-        .map(
-            at ->
-                FindingType.CREDENTIAL_EXPIRES
-                    .raise(
-                        Subject.site(site),
-                        "The control plane's credential for %s expires at %s".formatted(site, at))
-                    .withDetails(List.of("From then on, no group can fail over to that site"))
-                    .withAction(replaceCredential(site)));
+        .map(at ->
+            FindingType.CREDENTIAL_EXPIRES
+                .raise(
+                    Subject.site(site),
+                    "The control plane's credential for %s expires at %s".formatted(site, at))
+                .withDetails(List.of("From then on, no group can fail over to that site"))
+                .withAction(replaceCredential(site)));
   }
 
   private Action replaceCredential(String site) {
@@ -147,10 +143,9 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
     boolean allWork =
         state.groups().stream()
             .flatMap(ReportedGroup::vms)
-            .allMatch(
-                vm ->
-                    vm.availability() == Availability.RUNNING
-                        || vm.availability() == Availability.STOPPED);
+            .allMatch(vm ->
+                vm.availability() == Availability.RUNNING
+                    || vm.availability() == Availability.STOPPED);
     return FindingType.LINK_DOWN
         .raise(
             null,
@@ -192,10 +187,9 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
     }
     List<Subject> vms =
         stranded.stream()
-            .flatMap(
-                group ->
-                    group.strandedAt(site).stream()
-                        .map(vm -> Subject.vm(group.id().namespace(), vm.name())))
+            .flatMap(group ->
+                group.strandedAt(site).stream()
+                    .map(vm -> Subject.vm(group.id().namespace(), vm.name())))
             .toList();
     return FindingType.SITE_DOWN
         .raise(
@@ -239,11 +233,10 @@ record SiteFindings(DeploymentState state, Optional<Finding> returning) {
   private @Nullable Action recovery(String lost, List<ReportedGroup> stranded) {
     Set<String> inRuns =
         state.runs().stream()
-            .filter(
-                run ->
-                    run.status().committedAt() != null
-                        && run.status().failure() == null
-                        && lost.equals(run.status().sourceCluster()))
+            .filter(run ->
+                run.status().committedAt() != null
+                    && run.status().failure() == null
+                    && lost.equals(run.status().sourceCluster()))
             .flatMap(run -> run.pendingGroups().stream())
             .collect(Collectors.toSet());
     List<ReportedGroup> recoverable =

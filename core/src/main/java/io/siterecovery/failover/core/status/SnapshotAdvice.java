@@ -40,13 +40,12 @@ final class SnapshotAdvice {
             lost.stream()
                 .filter(vm -> newest(vm).isPresent())
                 .findFirst()
-                .map(
-                    vm ->
-                        FindingActionBuilder.builder()
-                            .type(Action.RESTORE)
-                            .name(vm.name())
-                            .confirm(true)
-                            .build())
+                .map(vm ->
+                    FindingActionBuilder.builder()
+                        .type(Action.RESTORE)
+                        .name(vm.name())
+                        .confirm(true)
+                        .build())
                 .orElse(null));
   }
 
@@ -88,14 +87,12 @@ final class SnapshotAdvice {
             ? ". It is not known whether LINSTOR still has that snapshot at this site"
             : "";
     return newest(vm)
-        .map(
-            at ->
-                "%s can wait for the lost site, or start from its snapshot of %s without the later writes%s"
-                    .formatted(vm.name(), DataLossText.time(at), doubt))
-        .orElseGet(
-            () ->
-                "%s has no scheduled snapshot at this site. With LINSTOR, look for others: %s"
-                    .formatted(vm.name(), Commands.listSnapshots(group.id(), vm.name())));
+        .map(at ->
+            "%s can wait for the lost site, or start from its snapshot of %s without the later writes%s"
+                .formatted(vm.name(), DataLossText.time(at), doubt))
+        .orElseGet(() ->
+            "%s has no scheduled snapshot at this site. With LINSTOR, look for others: %s"
+                .formatted(vm.name(), Commands.listSnapshots(group.id(), vm.name())));
   }
 
   private static Optional<Instant> newest(MemberStatus vm) {

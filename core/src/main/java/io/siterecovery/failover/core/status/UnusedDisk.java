@@ -81,13 +81,9 @@ public record UnusedDisk(List<Volume> volumes) {
     List<String> steps = new ArrayList<>();
     volumes.stream()
         .filter(volume -> !volume.equals(last))
-        .forEach(
-            volume ->
-                steps.add(
-                    on(
-                        volume,
-                        deletePvc(volume),
-                        Stream.of("kubectl delete pv " + volume.name()))));
+        .forEach(volume ->
+            steps.add(
+                on(volume, deletePvc(volume), Stream.of("kubectl delete pv " + volume.name()))));
     String reclaim =
         "kubectl patch pv %s %s"
             .formatted(last.name(), last.claim() == Claim.NEVER_BOUND ? RELEASE : RECLAIM);

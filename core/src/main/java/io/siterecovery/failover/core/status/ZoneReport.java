@@ -115,34 +115,30 @@ public final class ZoneReport {
           .get(i)
           .filter(d -> d.confirmed() || d.outage().isEmpty())
           .map(Diagnosis::outage)
-          .ifPresent(
-              outage -> {
-                outages.put(credential, outage.filter(Outage.Credential.class::isInstance));
-                outages.merge(
-                    ZoneConditions.KAFKA,
-                    outage.filter(Outage.Kafka.class::isInstance),
-                    (one, other) -> one.or(() -> other));
-              });
+          .ifPresent(outage -> {
+            outages.put(credential, outage.filter(Outage.Credential.class::isInstance));
+            outages.merge(
+                ZoneConditions.KAFKA,
+                outage.filter(Outage.Kafka.class::isInstance),
+                (one, other) -> one.or(() -> other));
+          });
     }
     List<Condition> conditions =
         new ArrayList<>(Objects.requireNonNullElse(status.conditions(), List.of()));
-    outages.forEach(
-        (type, outage) -> {
-          Optional<Condition> old =
-              conditions.stream().filter(c -> c.type().equals(type)).findFirst();
-          old.ifPresent(conditions::remove);
-          outage
-              .map(
-                  o ->
-                      new Condition(
-                          type,
-                          "False",
-                          reason(o),
-                          Message.of(o.cause(deployment)).text(),
-                          old.map(Condition::lastTransitionTime).orElse(now),
-                          generation))
-              .ifPresent(conditions::add);
-        });
+    outages.forEach((type, outage) -> {
+      Optional<Condition> old = conditions.stream().filter(c -> c.type().equals(type)).findFirst();
+      old.ifPresent(conditions::remove);
+      outage
+          .map(o ->
+              new Condition(
+                  type,
+                  "False",
+                  reason(o),
+                  Message.of(o.cause(deployment)).text(),
+                  old.map(Condition::lastTransitionTime).orElse(now),
+                  generation))
+          .ifPresent(conditions::add);
+    });
     return with(status, conditions);
   }
 
@@ -164,12 +160,10 @@ public final class ZoneReport {
   public static List<SiteStatus> changedSites(
       ProtectionZoneStatus before, ProtectionZoneStatus after) {
     return sites(after)
-        .filter(
-            site ->
-                sites(before)
-                    .noneMatch(
-                        old ->
-                            old.name().equals(site.name()) && old.verdict().equals(site.verdict())))
+        .filter(site ->
+            sites(before)
+                .noneMatch(
+                    old -> old.name().equals(site.name()) && old.verdict().equals(site.verdict())))
         .toList();
   }
 

@@ -187,10 +187,8 @@ public final class TaintSafety {
   public static boolean shouldCheck(Taints taints, TaintRemovalRecord stored, Instant now) {
     return taints
         .check()
-        .map(
-            asked ->
-                mayRemove(asked.affected(), stored)
-                    || !asked.at().plus(RECHECK_INTERVAL).isAfter(now))
+        .map(asked ->
+            mayRemove(asked.affected(), stored) || !asked.at().plus(RECHECK_INTERVAL).isAfter(now))
         .orElse(true);
   }
 

@@ -30,17 +30,16 @@ public record CloneSpace(int percent) {
   List<String> refusals(Collection<Replica> copied, Map<String, Pool> pools) {
     List<String> refusals = new ArrayList<>();
     sizes(copied)
-        .forEach(
-            (location, kib) -> {
-              Pool pool = pools.get(location);
-              long needed = kib * percent / 100;
-              if (pool != null && pool.freeKib() < needed) {
-                refusals.add(
-                    "storage pool %s has %d MiB free, but the test needs %d MiB"
-                        .formatted(location, pool.freeKib() / 1024, needed / 1024));
-              }
-              lackOfMetadata(location, pools, PoolSpace.RESERVE_PERCENT).ifPresent(refusals::add);
-            });
+        .forEach((location, kib) -> {
+          Pool pool = pools.get(location);
+          long needed = kib * percent / 100;
+          if (pool != null && pool.freeKib() < needed) {
+            refusals.add(
+                "storage pool %s has %d MiB free, but the test needs %d MiB"
+                    .formatted(location, pool.freeKib() / 1024, needed / 1024));
+          }
+          lackOfMetadata(location, pools, PoolSpace.RESERVE_PERCENT).ifPresent(refusals::add);
+        });
     return refusals;
   }
 
@@ -67,18 +66,16 @@ public record CloneSpace(int percent) {
     return Optional.ofNullable(pools.get(location))
         .flatMap(Pool::space)
         .filter(space -> space.isMetadataBelow(percent))
-        .map(
-            _ ->
-                "storage pool %s has less than %d%% of its metadata space free"
-                    .formatted(location, percent));
+        .map(_ ->
+            "storage pool %s has less than %d%% of its metadata space free"
+                .formatted(location, percent));
   }
 
   /** Total size by {@code <node>/<pool>}. */
   private static Map<String, Long> sizes(Collection<Replica> replicas) {
     Map<String, Long> sizes = new TreeMap<>();
-    replicas.forEach(
-        replica ->
-            sizes.merge(replica.node() + "/" + replica.pool(), replica.sizeKib(), Long::sum));
+    replicas.forEach(replica ->
+        sizes.merge(replica.node() + "/" + replica.pool(), replica.sizeKib(), Long::sum));
     return sizes;
   }
 }

@@ -118,15 +118,14 @@ public record CopyWarnings(List<JsonNode> events, List<JsonNode> vms, List<JsonN
         .filter(pod -> isLauncher(pod.at("/metadata/name").asText(), copy))
         .flatMap(pod -> pod.at("/status/containerStatuses").valueStream())
         .filter(container -> container.at("/state/terminated/exitCode").asInt() != 0)
-        .map(
-            container ->
-                new Warning(
-                    "Pod",
-                    container.at("/state/terminated/reason").asText("Error"),
-                    "container %s exited with code %d"
-                        .formatted(
-                            container.path("name").asText(),
-                            container.at("/state/terminated/exitCode").asInt())));
+        .map(container ->
+            new Warning(
+                "Pod",
+                container.at("/state/terminated/reason").asText("Error"),
+                "container %s exited with code %d"
+                    .formatted(
+                        container.path("name").asText(),
+                        container.at("/state/terminated/exitCode").asInt())));
   }
 
   private Stream<Warning> conditions(String copy) {

@@ -86,12 +86,11 @@ public record EarlierCopies(
     return source.snapshot().nodes().stream()
         .filter(node -> nodes.contains(node) && linstor.online().contains(node))
         .max(
-            Comparator.<String>comparingLong(
-                    node ->
-                        all.stream()
-                            .filter(other -> other.vm().name().equals(source.vm().name()))
-                            .filter(other -> other.snapshot().nodes().contains(node))
-                            .count())
+            Comparator.<String>comparingLong(node ->
+                    all.stream()
+                        .filter(other -> other.vm().name().equals(source.vm().name()))
+                        .filter(other -> other.snapshot().nodes().contains(node))
+                        .count())
                 .thenComparing(Comparator.reverseOrder()));
   }
 
@@ -120,11 +119,10 @@ public record EarlierCopies(
   /** Those of the group's VMs that start, each with its snapshot. */
   public List<Machine> machines(List<Machine> all) {
     return all.stream()
-        .flatMap(
-            machine ->
-                point.vms().stream()
-                    .filter(vm -> vm.name().equals(machine.name()))
-                    .map(vm -> from(machine, vm)))
+        .flatMap(machine ->
+            point.vms().stream()
+                .filter(vm -> vm.name().equals(machine.name()))
+                .map(vm -> from(machine, vm)))
         .toList();
   }
 

@@ -83,10 +83,9 @@ public record GroupPoint(PointInTime at, List<VmHistory> all) {
     RestorePoint<Saved> point = of(vm).orElseThrow();
     return Optional.of(vm.lost(point))
         .filter(lost -> !lost.isEmpty())
-        .map(
-            lost ->
-                "the snapshot of VM %s from %s lacks disk %s"
-                    .formatted(vm.name(), point.time(), UserText.names(lost, claim -> claim)));
+        .map(lost ->
+            "the snapshot of VM %s from %s lacks disk %s"
+                .formatted(vm.name(), point.time(), UserText.names(lost, claim -> claim)));
   }
 
   private String advice() {

@@ -129,11 +129,9 @@ public final class IsolationCheck {
         .filter(IsolationCheck::allowsEgress)
         .map(policy -> policy.at("/metadata/name").asText())
         .findFirst()
-        .map(
-            name ->
-                new Isolation(
-                    NOT_ISOLATED,
-                    "the NetworkPolicy " + name + " allows traffic out of the namespace"))
+        .map(name ->
+            new Isolation(
+                NOT_ISOLATED, "the NetworkPolicy " + name + " allows traffic out of the namespace"))
         .orElse(measured);
   }
 

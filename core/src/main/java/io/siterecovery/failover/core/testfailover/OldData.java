@@ -44,11 +44,10 @@ public record OldData(Replication replication, ClusterId active, Instant now) {
         .filter(replica -> replica.node().equals(disk.node()))
         .filter(this::isCutOff)
         .map(replica -> new SiteLink(sources(replica), List.of(replica), Freshness.REPORT, now))
-        .map(
-            link ->
-                disk.claim()
-                    + " is from "
-                    + link.replicatedUntil().map(DataLossText::time).orElse("an unknown time"));
+        .map(link ->
+            disk.claim()
+                + " is from "
+                + link.replicatedUntil().map(DataLossText::time).orElse("an unknown time"));
   }
 
   private List<NodeReport> sources(NodeReport replica) {

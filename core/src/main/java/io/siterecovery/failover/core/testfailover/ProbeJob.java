@@ -174,10 +174,9 @@ public final class ProbeJob {
     return probes.stream()
         .filter(probe -> probe.vm() != null && !vms.contains(probe.vm()))
         .findFirst()
-        .map(
-            probe ->
-                "probe %s: VM %s is not a member of the group (members: %s)"
-                    .formatted(probe.name(), probe.vm(), String.join(", ", new TreeSet<>(vms))));
+        .map(probe ->
+            "probe %s: VM %s is not a member of the group (members: %s)"
+                .formatted(probe.name(), probe.vm(), String.join(", ", new TreeSet<>(vms))));
   }
 
   private ProbeJob() {}

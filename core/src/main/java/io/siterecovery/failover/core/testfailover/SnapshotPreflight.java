@@ -188,14 +188,13 @@ public final class SnapshotPreflight {
     return usable.stream()
         .map(Replica::node)
         .max(
-            Comparator.<String>comparingLong(
-                    node ->
-                        linstor.replicas().stream()
-                            .filter(r -> r.node().equals(node))
-                            .filter(r -> site.contains(node))
-                            .filter(Replica::isUsable)
-                            .filter(r -> ofVm.contains(r.resource()))
-                            .count())
+            Comparator.<String>comparingLong(node ->
+                    linstor.replicas().stream()
+                        .filter(r -> r.node().equals(node))
+                        .filter(r -> site.contains(node))
+                        .filter(Replica::isUsable)
+                        .filter(r -> ofVm.contains(r.resource()))
+                        .count())
                 .thenComparing(Comparator.reverseOrder()))
         .orElseThrow();
   }

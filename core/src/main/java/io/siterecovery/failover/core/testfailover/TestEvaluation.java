@@ -129,24 +129,21 @@ public final class TestEvaluation {
   private static String compared(Duration took, Optional<Duration> estimate) {
     String seconds = took.toSeconds() + " s";
     return estimate
-        .map(
-            usual ->
-                took.compareTo(usual) > 0
-                    ? "%s, longer than the median failover (%d s)"
-                        .formatted(seconds, usual.toSeconds())
-                    : "%s (median failover: %d s)".formatted(seconds, usual.toSeconds()))
+        .map(usual ->
+            took.compareTo(usual) > 0
+                ? "%s, longer than the median failover (%d s)".formatted(seconds, usual.toSeconds())
+                : "%s (median failover: %d s)".formatted(seconds, usual.toSeconds()))
         .orElse(seconds);
   }
 
   private static Optional<String> keptNetworks(TestFailoverStatus status) {
     return Optional.ofNullable(status.networks())
         .map(KeptNetworks::networks)
-        .map(
-            kept ->
-                kept.isEmpty()
-                    ? "no VM has a Multus network to keep"
-                    : "kept networks: %.300s"
-                        .formatted(UserText.names(kept, KeptNetworks.Network::name)));
+        .map(kept ->
+            kept.isEmpty()
+                ? "no VM has a Multus network to keep"
+                : "kept networks: %.300s"
+                    .formatted(UserText.names(kept, KeptNetworks.Network::name)));
   }
 
   /** The message has room for only a part of them. All are in the status. */
@@ -160,12 +157,11 @@ public final class TestEvaluation {
   private static Optional<String> paused(@Nullable WritePause pause) {
     return Optional.ofNullable(pause)
         .map(WritePause::milliseconds)
-        .map(
-            millis ->
-                millis == 0
-                    ? "production writes were paused too briefly to measure"
-                    : String.format(
-                        Locale.ROOT, "production writes were paused for %.1f s", millis / 1000.0));
+        .map(millis ->
+            millis == 0
+                ? "production writes were paused too briefly to measure"
+                : String.format(
+                    Locale.ROOT, "production writes were paused for %.1f s", millis / 1000.0));
   }
 
   private static List<Machine> machines(TestFailoverStatus status) {

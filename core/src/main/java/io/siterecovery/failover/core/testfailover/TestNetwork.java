@@ -95,21 +95,21 @@ public final class TestNetwork {
             .collect(Collectors.joining(" "));
     // The hosts plugin would answer SERVFAIL for a name below that of a Service.
     return """
-        %s {
-          template ANY ANY {
-            match [.][^.]+[.][^.]+[.]svc[.]%s[.]$
-            rcode NXDOMAIN
-            fallthrough
-          }
-          hosts /dev/null {
-        %s  }
-        }
-        .:%d {
-          template ANY ANY {
-            rcode NXDOMAIN
-          }
-        }
-        """
+    %s {
+      template ANY ANY {
+        match [.][^.]+[.][^.]+[.]svc[.]%s[.]$
+        rcode NXDOMAIN
+        fallthrough
+      }
+      hosts /dev/null {
+    %s  }
+    }
+    .:%d {
+      template ANY ANY {
+        rcode NXDOMAIN
+      }
+    }
+    """
         .formatted(names, DOMAIN, hosts, PORT);
   }
 
@@ -148,18 +148,13 @@ public final class TestNetwork {
    */
   public static void join(ObjectNode vm, String original, Optional<String> dns) {
     vm.withObject("/spec/template/metadata/labels").put(ApiGroups.TEST_SOURCE, original);
-    dns.ifPresent(
-        address -> {
-          ObjectNode config =
-              vm.withObject("/spec/template/spec").put("dnsPolicy", "None").putObject("dnsConfig");
-          config.putArray("nameservers").add(address);
-          config
-              .putArray("searches")
-              .add(original + ".svc." + DOMAIN)
-              .add("svc." + DOMAIN)
-              .add(DOMAIN);
-          config.putArray("options").addObject().put("name", "ndots").put("value", "5");
-        });
+    dns.ifPresent(address -> {
+      ObjectNode config =
+          vm.withObject("/spec/template/spec").put("dnsPolicy", "None").putObject("dnsConfig");
+      config.putArray("nameservers").add(address);
+      config.putArray("searches").add(original + ".svc." + DOMAIN).add("svc." + DOMAIN).add(DOMAIN);
+      config.putArray("options").addObject().put("name", "ndots").put("value", "5");
+    });
   }
 
   private TestNetwork() {}

@@ -106,11 +106,10 @@ public record VmHistory(
     return disks.stream()
         .filter(disk -> scope.claims().containsValue(disk.claim()))
         .filter(disk -> !point.snapshots().containsKey(disk.claim()))
-        .filter(
-            disk ->
-                disk.claim().equals(scope.boot())
-                    || !disk.since().isAfter(point.time())
-                    || disk.snapshots().stream().anyMatch(one -> one.at().isBefore(point.time())))
+        .filter(disk ->
+            disk.claim().equals(scope.boot())
+                || !disk.since().isAfter(point.time())
+                || disk.snapshots().stream().anyMatch(one -> one.at().isBefore(point.time())))
         .map(DiskHistory::claim)
         .toList();
   }

@@ -180,10 +180,10 @@ class DefinitionPolicyTest extends DefinitionScene {
         .isEqualTo(
             yaml(
                 """
-            - {name: a, dataVolume: {name: a, hotpluggable: true}}
-            - {name: b, persistentVolumeClaim: {claimName: b, readOnly: true}}
-            - {name: c, persistentVolumeClaim: {claimName: restored}}
-            """));
+                - {name: a, dataVolume: {name: a, hotpluggable: true}}
+                - {name: b, persistentVolumeClaim: {claimName: b, readOnly: true}}
+                - {name: c, persistentVolumeClaim: {claimName: restored}}
+                """));
   }
 
   @Test
@@ -366,11 +366,8 @@ class DefinitionPolicyTest extends DefinitionScene {
         .patch()
         .at("/metadata/annotations")
         .properties()
-        .forEach(
-            recorded ->
-                found
-                    .withObject("/metadata/annotations")
-                    .set(recorded.getKey(), recorded.getValue()));
+        .forEach(recorded ->
+            found.withObject("/metadata/annotations").set(recorded.getKey(), recorded.getValue()));
     assertThat(asMade(found))
         .isInstanceOfSatisfying(
             Step.Report.class,

@@ -159,17 +159,16 @@ class DiskDefinitionsTest extends DefinitionScene {
             disk(mending, CLAIM_OF_A_DISK, imported, free),
             "it is synced once the source is bound",
             disk(mending, unbound, copy, Backing.PLAIN))
-        .forEach(
-            (why, step) ->
-                assertThat(step)
-                    .isInstanceOfSatisfying(
-                        Step.Report.class,
-                        tell -> {
-                          assertThat(tell.problem().prevents()).isTrue();
-                          assertThat(SyncResult.described(tell.problem()))
-                              .contains("refers to volume old on there")
-                              .endsWith(why);
-                        }));
+        .forEach((why, step) ->
+            assertThat(step)
+                .isInstanceOfSatisfying(
+                    Step.Report.class,
+                    tell -> {
+                      assertThat(tell.problem().prevents()).isTrue();
+                      assertThat(SyncResult.described(tell.problem()))
+                          .contains("refers to volume old on there")
+                          .endsWith(why);
+                    }));
   }
 
   @Test
@@ -215,18 +214,17 @@ class DiskDefinitionsTest extends DefinitionScene {
             state(mending, own, false),
             "the group's driftPolicy is Report",
             state(reporting, own, true))
-        .forEach(
-            (why, step) ->
-                assertThat(step)
-                    .isInstanceOfSatisfying(
-                        Step.Report.class,
-                        reported -> {
-                          assertThat(reported.problem().prevents()).isTrue();
-                          assertThat(SyncResult.described(reported.problem()))
-                              .contains(
-                                  "Delete it, or remove its label on that cluster: kubectl label pvc",
-                                  why);
-                        }));
+        .forEach((why, step) ->
+            assertThat(step)
+                .isInstanceOfSatisfying(
+                    Step.Report.class,
+                    reported -> {
+                      assertThat(reported.problem().prevents()).isTrue();
+                      assertThat(SyncResult.described(reported.problem()))
+                          .contains(
+                              "Delete it, or remove its label on that cluster: kubectl label pvc",
+                              why);
+                    }));
     own.withObject("/metadata").put("deletionTimestamp", "2026-12-21T00:00:00Z");
     assertThat(state(mending, own, false)).isInstanceOf(Step.Nothing.class);
   }

@@ -59,13 +59,12 @@ class AgentActionsTest extends FailoverScene {
     assertThat(step(waiting).next()).isEqualTo(waiting);
     assertThat(requested(waiting))
         .singleElement()
-        .satisfies(
-            command -> {
-              assertThat(command.action()).contains(DrbdAction.REGAIN_QUORUM);
-              assertThat(command.replica().node()).isEqualTo("n2");
-              assertThat(command.expected().sourceNodes()).containsExactly(new PeerRef("n1", 1));
-              assertThat(command.expected().outdatedAllowed()).isFalse();
-            });
+        .satisfies(command -> {
+          assertThat(command.action()).contains(DrbdAction.REGAIN_QUORUM);
+          assertThat(command.replica().node()).isEqualTo("n2");
+          assertThat(command.expected().sourceNodes()).containsExactly(new PeerRef("n1", 1));
+          assertThat(command.expected().outdatedAllowed()).isFalse();
+        });
     assertThat(reason(waiting)).isEmpty();
   }
 
@@ -269,10 +268,9 @@ class AgentActionsTest extends FailoverScene {
 
   private List<DrbdCommand> requested(Active state) {
     return step(state).effects().stream()
-        .flatMap(
-            e ->
-                (e instanceof RequestDrbdActions(var commands) ? commands : List.<DrbdCommand>of())
-                    .stream())
+        .flatMap(e ->
+            (e instanceof RequestDrbdActions(var commands) ? commands : List.<DrbdCommand>of())
+                .stream())
         .toList();
   }
 

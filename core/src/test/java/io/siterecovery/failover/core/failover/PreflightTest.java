@@ -95,11 +95,10 @@ class PreflightTest extends PreflightScene {
             c ->
                 assertThat(c.accepted().notRecovered())
                     .singleElement()
-                    .satisfies(
-                        l -> {
-                          assertThat(l.vm()).isEqualTo("vm-2");
-                          assertThat(l.why()).contains("neither site has", "remove it");
-                        }));
+                    .satisfies(l -> {
+                      assertThat(l.vm()).isEqualTo("vm-2");
+                      assertThat(l.why()).contains("neither site has", "remove it");
+                    }));
     missing = List.of(lacks("vm-2", "PVC disk-2"));
     Pending early = new Pending(NOW.plusSeconds(1));
     assertThat(evaluate(early)).as("it may still be copied").isEqualTo(early);

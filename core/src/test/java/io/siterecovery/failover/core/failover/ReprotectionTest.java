@@ -73,13 +73,12 @@ class ReprotectionTest {
     assertThat(evaluate(PENDING)).isEqualTo(PENDING);
     assertThat(commands())
         .singleElement()
-        .satisfies(
-            discard -> {
-              assertThat(discard.action()).contains(DrbdAction.DISCARD_DIVERGED_DATA);
-              assertThat(discard.replica().node()).isEqualTo("n1");
-              assertThat(discard.expected().own()).isEqualTo(WROTE_ALONE);
-              assertThat(discard.expected().peer()).isEqualTo(WROTE_AFTER_FAILOVER);
-            });
+        .satisfies(discard -> {
+          assertThat(discard.action()).contains(DrbdAction.DISCARD_DIVERGED_DATA);
+          assertThat(discard.replica().node()).isEqualTo("n1");
+          assertThat(discard.expected().own()).isEqualTo(WROTE_ALONE);
+          assertThat(discard.expected().peer()).isEqualTo(WROTE_AFTER_FAILOVER);
+        });
 
     loser.to("n2").connection = CONNECTING;
     loser.answered("uid-1-a", DrbdAction.DISCARD_DIVERGED_DATA, ActionOutcome.RUNNING, "");
@@ -163,11 +162,10 @@ class ReprotectionTest {
 
     assertThat(commands())
         .singleElement()
-        .satisfies(
-            discard -> {
-              assertThat(discard.action()).contains(DrbdAction.DISCARD_DIVERGED_DATA);
-              assertThat(discard.replica().node()).isEqualTo("n1");
-            });
+        .satisfies(discard -> {
+          assertThat(discard.action()).contains(DrbdAction.DISCARD_DIVERGED_DATA);
+          assertThat(discard.replica().node()).isEqualTo("n1");
+        });
   }
 
   private SampleReplica disklessNode(String name, String... peers) {

@@ -117,7 +117,8 @@ class UnfinishedFailoverTest extends FailoverScene {
         decide(UNDO),
         """
         x; rolled back to cluster1, but the group has no VMs there
-        Next: check whether they were deleted or have left the group: pgctl status""");
+        Next: check whether they were deleted or have left the group: pgctl status\
+        """);
   }
 
   @Test

@@ -189,11 +189,10 @@ class StartCheckTest {
     Map<String, Map<String, Long>> requested = new HashMap<>();
     for (Usage.Pod pod : vms.values()) {
       pod.requests()
-          .forEach(
-              (name, amount) ->
-                  requested
-                      .computeIfAbsent(pod.node(), _ -> new HashMap<>())
-                      .merge(name, amount, Long::sum));
+          .forEach((name, amount) ->
+              requested
+                  .computeIfAbsent(pod.node(), _ -> new HashMap<>())
+                  .merge(name, amount, Long::sum));
     }
     return new Usage(requested, vms, List.copyOf(vms.keySet()), Map.of(), List.of());
   }

@@ -155,9 +155,8 @@ class DoubleWritersTest extends GroupScene {
     second.role = Role.SECONDARY;
 
     assertThat(preflightInput(emergency).remarks())
-        .anyMatch(
-            remark ->
-                remark.startsWith("VM vm runs on the standby site cluster2, so it has not joined"));
+        .anyMatch(remark ->
+            remark.startsWith("VM vm runs on the standby site cluster2, so it has not joined"));
   }
 
   private ObservedGroup preflightInput(boolean emergency) {

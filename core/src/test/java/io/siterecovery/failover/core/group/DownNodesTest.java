@@ -53,12 +53,11 @@ class DownNodesTest extends GroupScene {
     layout.powerOff(DEATH);
     assertThat(problems())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.severity() + " " + finding.message())
-                  .isEqualTo("Critical a1 is down, with 1 VM: production/vm");
-              assertThat(Objects.requireNonNull(finding.action()).target()).isEqualTo("cluster1");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.severity() + " " + finding.message())
+              .isEqualTo("Critical a1 is down, with 1 VM: production/vm");
+          assertThat(Objects.requireNonNull(finding.action()).target()).isEqualTo("cluster1");
+        });
     assertThat(availability()).isEqualTo(Availability.DOWN);
   }
 
@@ -154,19 +153,18 @@ class DownNodesTest extends GroupScene {
         all ->
             Fixtures.replication(
                     all.reports().stream()
-                        .map(
-                            report ->
-                                Fixtures.with(
-                                    report,
-                                    state ->
-                                        Fixtures.peer(
-                                            state,
-                                            peer ->
-                                                Fixtures.peer(
-                                                    peer,
-                                                    ConnectionState.STAND_ALONE,
-                                                    Role.UNKNOWN,
-                                                    0L))))
+                        .map(report ->
+                            Fixtures.with(
+                                report,
+                                state ->
+                                    Fixtures.peer(
+                                        state,
+                                        peer ->
+                                            Fixtures.peer(
+                                                peer,
+                                                ConnectionState.STAND_ALONE,
+                                                Role.UNKNOWN,
+                                                0L))))
                         .toArray(Replication.NodeReport[]::new))
                 .withReady(
                     Optional.ofNullable(source.nodes.byName().get("a1"))
@@ -241,10 +239,8 @@ class DownNodesTest extends GroupScene {
     source.printableStatus = "ErrorUnschedulable";
     assertThat(problems())
         .singleElement()
-        .satisfies(
-            finding ->
-                assertThat(Objects.requireNonNull(finding.action()).target())
-                    .isEqualTo("cluster2"));
+        .satisfies(finding ->
+            assertThat(Objects.requireNonNull(finding.action()).target()).isEqualTo("cluster2"));
   }
 
   @Test
@@ -254,12 +250,11 @@ class DownNodesTest extends GroupScene {
     target.nodes = nodes(Map.of("b1", false, "b2", true));
     assertThat(problems())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.severity() + " " + finding.message())
-                  .isEqualTo("Warning b1 is down, with replicas of 1 group: production/web-tier");
-              assertThat(Objects.requireNonNull(finding.action()).type()).isEqualTo("ReplaceNode");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.severity() + " " + finding.message())
+              .isEqualTo("Warning b1 is down, with replicas of 1 group: production/web-tier");
+          assertThat(Objects.requireNonNull(finding.action()).type()).isEqualTo("ReplaceNode");
+        });
   }
 
   @ParameterizedTest
@@ -290,9 +285,8 @@ class DownNodesTest extends GroupScene {
     assertThat(status().findings())
         .filteredOn(finding -> finding.reason().equals("UnprotectedDisk"))
         .singleElement()
-        .satisfies(
-            finding ->
-                assertThat(finding.details()).singleElement().asString().contains("PVC scratch"));
+        .satisfies(finding ->
+            assertThat(finding.details()).singleElement().asString().contains("PVC scratch"));
   }
 
   private ProtectionGroupStatus status() {
@@ -307,18 +301,16 @@ class DownNodesTest extends GroupScene {
   /** The scene's storage class always has a finding of its own. */
   private List<Finding> problems() {
     return Objects.requireNonNull(status().findings()).stream()
-        .filter(
-            one ->
-                !one.severity().equals(Finding.INFO)
-                    && !Set.of("UnsafeStorageClass", "ReplicationMismatch").contains(one.reason()))
+        .filter(one ->
+            !one.severity().equals(Finding.INFO)
+                && !Set.of("UnsafeStorageClass", "ReplicationMismatch").contains(one.reason()))
         .toList();
   }
 
   private static Nodes nodes(Map<String, Boolean> ready) {
     Map<String, NodeFact> facts = new HashMap<>();
-    ready.forEach(
-        (name, isReady) ->
-            facts.put(name, new NodeFact(meta(name, Map.of()), isReady, false, List.of())));
+    ready.forEach((name, isReady) ->
+        facts.put(name, new NodeFact(meta(name, Map.of()), isReady, false, List.of())));
     return new Nodes(facts, Set.of());
   }
 }

@@ -70,9 +70,8 @@ class DryRunCautionsTest extends GroupScene {
         List.of(vm("a", Forecast.BLOCKED), vm("b", Forecast.READY), vm("c", Forecast.READY));
     return new DryRunCautions(observe(), WEST, storage)
         .addTo(vms, mismatches).stream()
-            .map(
-                vm ->
-                    Objects.requireNonNullElse(Objects.requireNonNull(vm.forecast()).warning(), ""))
+            .map(vm ->
+                Objects.requireNonNullElse(Objects.requireNonNull(vm.forecast()).warning(), ""))
             .toList();
   }
 

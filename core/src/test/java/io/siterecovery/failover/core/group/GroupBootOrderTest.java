@@ -114,11 +114,10 @@ class GroupBootOrderTest {
     assertThat(new Sides(observed).of(observed.sites().getLast()).vms())
         .filteredOn(vm -> vm.startTimeout().isPresent())
         .singleElement()
-        .satisfies(
-            vm -> {
-              assertThat(vm.name()).isEqualTo("db");
-              assertThat(vm.startTimeout()).contains(Duration.ofMinutes(10));
-            });
+        .satisfies(vm -> {
+          assertThat(vm.name()).isEqualTo("db");
+          assertThat(vm.startTimeout()).contains(Duration.ofMinutes(10));
+        });
   }
 
   @Test

@@ -336,11 +336,10 @@ class GroupPolicyTest extends GroupScene {
         .anyMatch(e -> e instanceof PatchVm p && p.power() == Power.STOP)
         .filteredOn(WriteStatus.class::isInstance)
         .hasSize(2)
-        .allMatch(
-            e ->
-                condition((WriteStatus) e, "SplitBrainSuspected")
-                    .message()
-                    .startsWith("vm on " + TARGET));
+        .allMatch(e ->
+            condition((WriteStatus) e, "SplitBrainSuspected")
+                .message()
+                .startsWith("vm on " + TARGET));
   }
 
   @Test

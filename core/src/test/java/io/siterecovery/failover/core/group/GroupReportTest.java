@@ -117,11 +117,10 @@ class GroupReportTest extends GroupScene {
     operation = Optional.of(new Operation("uid-1", FailoverStep.STARTING_VMS));
     assertThat(statuses())
         .hasSize(2)
-        .allSatisfy(
-            there -> {
-              assertThat(there.status().state()).isEqualTo("Active");
-              assertThat(there.status().vmCount()).isEqualTo(1);
-            });
+        .allSatisfy(there -> {
+          assertThat(there.status().state()).isEqualTo("Active");
+          assertThat(there.status().vmCount()).isEqualTo(1);
+        });
     target.volumePhase = "Released";
     assertThat(statuses().getLast().status().state()).isEqualTo("Failed");
   }
@@ -132,12 +131,11 @@ class GroupReportTest extends GroupScene {
     assertThat(statuses().getFirst().status().findings())
         .filteredOn(finding -> finding.reason().equals("UnsafeStorageClass"))
         .singleElement()
-        .satisfies(
-            finding ->
-                assertThat(String.join(" ", finding.details()))
-                    .contains(
-                        "set-property BalanceResourcesEnabled false",
-                        "set-property DrbdOptions/ForceInitialSync true"));
+        .satisfies(finding ->
+            assertThat(String.join(" ", finding.details()))
+                .contains(
+                    "set-property BalanceResourcesEnabled false",
+                    "set-property DrbdOptions/ForceInitialSync true"));
   }
 
   @Test
@@ -183,13 +181,12 @@ class GroupReportTest extends GroupScene {
     settled();
     source.claimGoes = true;
     assertThat(ready())
-        .satisfies(
-            ready -> {
-              assertThat(ready.status()).isEqualTo("False");
-              assertThat(ready.message())
-                  .contains("PVC vm-disk for VM vm: is being deleted")
-                  .contains("recreate the PVC with spec.volumeName pvc-1");
-            });
+        .satisfies(ready -> {
+          assertThat(ready.status()).isEqualTo("False");
+          assertThat(ready.message())
+              .contains("PVC vm-disk for VM vm: is being deleted")
+              .contains("recreate the PVC with spec.volumeName pvc-1");
+        });
   }
 
   @Test
@@ -374,10 +371,9 @@ class GroupReportTest extends GroupScene {
     stored.remove(List.of("findings", "virtualMachines"));
     stored
         .withArray("conditions")
-        .forEach(
-            c ->
-                ((ObjectNode) c)
-                    .put("message", c.path("message").asText().replace("vm on", "gone-vm on")));
+        .forEach(c ->
+            ((ObjectNode) c)
+                .put("message", c.path("message").asText().replace("vm on", "gone-vm on")));
     target.status = ResourceJson.read("status", stored, ProtectionGroupStatus.class);
     for (WriteStatus status : statuses()) {
       assertThat(condition(status, "SplitBrainSuspected").message())

@@ -116,11 +116,10 @@ public abstract class GroupScene {
     replication =
         replication(
             Stream.of(sourceReport(), targetReport())
-                .map(
-                    r ->
-                        r.cluster().equals(site)
-                            ? Fixtures.with(r, s -> Fixtures.role(s, Role.PRIMARY))
-                            : r)
+                .map(r ->
+                    r.cluster().equals(site)
+                        ? Fixtures.with(r, s -> Fixtures.role(s, Role.PRIMARY))
+                        : r)
                 .toArray(Replication.NodeReport[]::new));
   }
 

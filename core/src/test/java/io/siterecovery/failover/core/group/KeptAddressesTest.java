@@ -36,7 +36,8 @@ class KeptAddressesTest extends NetworkScene {
         """
         k8s.ovn.org/pod-networks: '{"default": {"role": "infrastructure-locked", "ip_addresses": ["10.128.0.5/23"]},
           "production/main": {"role": "primary", "ip_addresses": ["10.9.0.7/24"]},
-          "production/back": {"role": "secondary", "ip_addresses": ["10.8.0.7/24"]}}'""");
+          "production/back": {"role": "secondary", "ip_addresses": ["10.8.0.7/24"]}}'\
+        """);
 
     assertThat(requests(ResourceKind.VIRTUAL_MACHINE, "vm")).contains(Map.of());
     assertThat(kept().problems()).singleElement().asString().contains("no primary network");
@@ -45,7 +46,8 @@ class KeptAddressesTest extends NetworkScene {
         TARGET,
         ResourceKind.NETWORK_ATTACHMENT,
         """
-        {metadata: {name: main}, spec: {config: '{"role": "primary", "allowPersistentIPs": true, "subnets": "10.9.0.0/24"}'}}""");
+        {metadata: {name: main}, spec: {config: '{"role": "primary", "allowPersistentIPs": true, "subnets": "10.9.0.0/24"}'}}\
+        """);
 
     assertThat(requests(ResourceKind.VIRTUAL_MACHINE, "vm"))
         .contains(Map.of("network.kubevirt.io/addresses", "{\"default\":[\"10.9.0.7\"]}"));

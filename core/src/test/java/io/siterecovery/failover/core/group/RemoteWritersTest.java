@@ -50,10 +50,7 @@ class RemoteWritersTest extends GroupScene {
   private boolean starts() {
     replication = replication(own.report());
     return actions().stream()
-        .anyMatch(
-            effect ->
-                on(effect, TARGET)
-                    && effect instanceof PatchVm patch
-                    && patch.power() == Power.START);
+        .anyMatch(effect ->
+            on(effect, TARGET) && effect instanceof PatchVm patch && patch.power() == Power.START);
   }
 }

@@ -171,10 +171,9 @@ class RoutineSubjectsTest extends NetworkScene {
     GroupPolicy.decide(observed)
         .report()
         .statuses(_ -> true)
-        .forEach(
-            write ->
-                (write.cluster().equals(Optional.of(TARGET)) ? target : source).status =
-                    write.status());
+        .forEach(write ->
+            (write.cluster().equals(Optional.of(TARGET)) ? target : source).status =
+                write.status());
     return problems().map(Finding::reason).toList();
   }
 

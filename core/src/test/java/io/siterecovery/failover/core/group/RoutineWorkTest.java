@@ -204,19 +204,17 @@ class RoutineWorkTest extends GroupScene {
     recheck = decision.report().recheckAt();
     decision
         .statuses()
-        .forEach(
-            write ->
-                (write.cluster().equals(Optional.of(TARGET)) ? target : source).status =
-                    write.status());
+        .forEach(write ->
+            (write.cluster().equals(Optional.of(TARGET)) ? target : source).status =
+                write.status());
     return Objects.requireNonNull(source.status.findings()).stream()
         .filter(one -> !one.severity().equals(Finding.INFO))
         .filter(one -> !Set.of("UnsafeStorageClass", "ReplicationMismatch").contains(one.reason()))
-        .map(
-            one ->
-                one.severity()
-                    + " "
-                    + one.reason()
-                    + (one.action() == null ? "" : " " + one.action().type()))
+        .map(one ->
+            one.severity()
+                + " "
+                + one.reason()
+                + (one.action() == null ? "" : " " + one.action().type()))
         .toList();
   }
 

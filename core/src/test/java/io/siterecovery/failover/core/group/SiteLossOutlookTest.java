@@ -158,7 +158,8 @@ class SiteLossOutlookTest extends GroupScene {
             If cluster1 is lost, 1 of 1 VM cannot be recovered: vm (no replica at \
             cluster2). Data loss: unknown
             Next: add a replica on a node of cluster2: linstor resource create <node> \
-            pvc-1 --storage-pool <pool>""");
+            pvc-1 --storage-pool <pool>\
+            """);
     assertThat(risk(layout, new DataAtRisk(0, null, null, null)))
         .isEqualTo(new DataAtRisk(0, null, true));
   }

@@ -112,11 +112,10 @@ abstract class SnapshotScene extends GroupScene {
   }
 
   void loseNode(String node) {
-    inLinstor.replaceAll(
-        one ->
-            new DiskSnapshot(
-                one.at(),
-                one.nodes().stream().filter(n -> !n.equals(node)).collect(Collectors.toSet())));
+    inLinstor.replaceAll(one ->
+        new DiskSnapshot(
+            one.at(),
+            one.nodes().stream().filter(n -> !n.equals(node)).collect(Collectors.toSet())));
     readLinstor();
   }
 

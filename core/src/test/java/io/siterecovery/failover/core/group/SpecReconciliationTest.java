@@ -107,15 +107,14 @@ class SpecReconciliationTest {
     assertThat(decide()).isEmpty();
     assertThat(accord().effectiveSpec().virtualMachines()).isEqualTo(EDITED.virtualMachines());
     assertThat(reported())
-        .satisfies(
-            condition -> {
-              assertThat(condition.reason()).isEqualTo("SetBack");
-              assertThat(condition.message())
-                  .startsWith("The ProtectionGroup was edited on " + TARGET)
-                  .contains("kubectl annotate pg " + GROUP.name())
-                  .contains("then reverted on " + SOURCE)
-                  .contains("virtualMachines[typo]");
-            });
+        .satisfies(condition -> {
+          assertThat(condition.reason()).isEqualTo("SetBack");
+          assertThat(condition.message())
+              .startsWith("The ProtectionGroup was edited on " + TARGET)
+              .contains("kubectl annotate pg " + GROUP.name())
+              .contains("then reverted on " + SOURCE)
+              .contains("virtualMachines[typo]");
+        });
     original = OTHER;
     assertThat(decide())
         .as("somebody wants something new")

@@ -45,17 +45,16 @@ class DiskTimesTest {
     assertThat(doubts())
         .singleElement()
         .extracting(DiskTimes::reported)
-        .satisfies(
-            vm -> {
-              assertThat(vm.reason()).isEqualTo("Different");
-              assertThat(vm.message())
-                  .startsWith("db has disks from different times")
-                  .endsWith(
-                      "log at %s, data at %s"
-                          .formatted(
-                              DataLossText.time(POWER_OFF.minusSeconds(74)),
-                              DataLossText.time(POWER_OFF)));
-            });
+        .satisfies(vm -> {
+          assertThat(vm.reason()).isEqualTo("Different");
+          assertThat(vm.message())
+              .startsWith("db has disks from different times")
+              .endsWith(
+                  "log at %s, data at %s"
+                      .formatted(
+                          DataLossText.time(POWER_OFF.minusSeconds(74)),
+                          DataLossText.time(POWER_OFF)));
+        });
   }
 
   @Test

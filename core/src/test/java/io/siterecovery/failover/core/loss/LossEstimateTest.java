@@ -162,12 +162,11 @@ class LossEstimateTest {
             layout -> layout.cut.remove("a1"),
             layout -> layout.heartbeats.put("a1", new Heartbeat.Missing()));
     assertThat(doubts)
-        .allSatisfy(
-            doubt -> {
-              Layout layout = stopped("a1 b1").cut();
-              doubt.accept(layout);
-              assertThat(of(Rule.R, layout).outcome()).isEqualTo(Outcome.UNKNOWN);
-            });
+        .allSatisfy(doubt -> {
+          Layout layout = stopped("a1 b1").cut();
+          doubt.accept(layout);
+          assertThat(of(Rule.R, layout).outcome()).isEqualTo(Outcome.UNKNOWN);
+        });
   }
 
   @Test

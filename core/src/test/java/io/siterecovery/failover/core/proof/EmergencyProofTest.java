@@ -241,11 +241,9 @@ class EmergencyProofTest extends EmergencyScene {
                         List.of(two.volumes().getFirst(), data),
                         List.of(two.reports().getFirst(), half)))
                 .missing())
-        .anyMatch(
-            missing ->
-                missing.contains(
-                    "the disk of volume 1 on n2 has failed and no connected peer"
-                        + " has the data"));
+        .anyMatch(missing ->
+            missing.contains(
+                "the disk of volume 1 on n2 has failed and no connected peer" + " has the data"));
   }
 
   @Test

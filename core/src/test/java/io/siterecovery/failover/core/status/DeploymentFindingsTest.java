@@ -445,11 +445,9 @@ class DeploymentFindingsTest {
         new Replication.Host(new ClusterId("west"), "b1", new Replication.Heartbeat.Missing()));
     assertThat(findings())
         .singleElement()
-        .satisfies(
-            one ->
-                assertThat(one.details())
-                    .containsExactly(
-                        "When its maintenance is done, run on west: kubectl uncordon b1"));
+        .satisfies(one ->
+            assertThat(one.details())
+                .containsExactly("When its maintenance is done, run on west: kubectl uncordon b1"));
   }
 
   @Test
@@ -509,15 +507,14 @@ class DeploymentFindingsTest {
 
   private List<Finding> findings() {
     ArrayNode sites = zone.putArray("sites");
-    SITES.forEach(
-        site ->
-            sites
-                .addObject()
-                .put("name", site)
-                .put("since", Objects.toString(sitesSince, null))
-                .put("verdict", verdicts.getOrDefault(site, "Healthy"))
-                .putArray("witnesses")
-                .add(agents));
+    SITES.forEach(site ->
+        sites
+            .addObject()
+            .put("name", site)
+            .put("since", Objects.toString(sitesSince, null))
+            .put("verdict", verdicts.getOrDefault(site, "Healthy"))
+            .putArray("witnesses")
+            .add(agents));
     return DeploymentFindings.of(
         new DeploymentState(
             SITES,

@@ -225,10 +225,8 @@ class EarlierCopiesTest {
     return new GroupPoint(
         PointInTime.parse(time).orElseThrow(),
         vms.entrySet().stream()
-            .map(
-                vm ->
-                    VmHistory.of(
-                        vm.getKey(), Scope.of(object(vm.getKey()), all, true), vm.getValue()))
+            .map(vm ->
+                VmHistory.of(vm.getKey(), Scope.of(object(vm.getKey()), all, true), vm.getValue()))
             .toList());
   }
 
@@ -246,9 +244,8 @@ class EarlierCopiesTest {
   private static List<Machine> machines(EarlierCopies copies) {
     return copies.machines(
         Stream.of("db", "web")
-            .map(
-                name ->
-                    TestFailoverStatusMachineBuilder.builder().name(name).state("Waiting").build())
+            .map(name ->
+                TestFailoverStatusMachineBuilder.builder().name(name).state("Waiting").build())
             .toList());
   }
 }

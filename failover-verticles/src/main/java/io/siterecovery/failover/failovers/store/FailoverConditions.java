@@ -247,9 +247,8 @@ final class FailoverConditions {
     String through = client == null ? "" : CLIENT_PREFIX + client + ", unverified)";
     byReason.keySet().stream()
         .findFirst()
-        .ifPresent(
-            reason ->
-                set(OVERRIDDEN, "True", reason, String.join("; ", byReason.values()) + through));
+        .ifPresent(reason ->
+            set(OVERRIDDEN, "True", reason, String.join("; ", byReason.values()) + through));
   }
 
   private void notRecovered(AcceptedFailover accepted) {

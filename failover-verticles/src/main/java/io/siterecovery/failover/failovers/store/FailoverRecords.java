@@ -167,10 +167,9 @@ public final class FailoverRecords {
           new RemovingTaints(
               accepted,
               work(operation)
-                  .orElseThrow(
-                      () ->
-                          new MalformedResource(
-                              "status.operation.taints", "required to resume the failover")));
+                  .orElseThrow(() ->
+                      new MalformedResource(
+                          "status.operation.taints", "required to resume the failover")));
       case "StartingVMs" ->
           new StartingVms(accepted, work(operation), waiting(operation), deadline);
       case "RollingBack" ->
@@ -185,13 +184,12 @@ public final class FailoverRecords {
 
   private static Optional<TaintRemovalRecord> work(Operation operation) {
     return Optional.ofNullable(operation.taints())
-        .map(
-            t ->
-                new TaintRemovalRecord(
-                    required("operation.taints.until", t.until()),
-                    Objects.requireNonNullElse(t.removed(), List.of()),
-                    Objects.requireNonNullElse(t.despite(), List.of()),
-                    Objects.requireNonNullElse(t.waitsFor(), "")));
+        .map(t ->
+            new TaintRemovalRecord(
+                required("operation.taints.until", t.until()),
+                Objects.requireNonNullElse(t.removed(), List.of()),
+                Objects.requireNonNullElse(t.despite(), List.of()),
+                Objects.requireNonNullElse(t.waitsFor(), "")));
   }
 
   private static Rule rule(AcceptedFailover accepted, Operation operation) {
@@ -201,9 +199,8 @@ public final class FailoverRecords {
     return Stream.of(Rule.values())
         .filter(r -> r.name().equals(operation.rule()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new MalformedResource("status.operation.rule", "unknown rule " + operation.rule()));
+        .orElseThrow(() ->
+            new MalformedResource("status.operation.rule", "unknown rule " + operation.rule()));
   }
 
   private static AcceptedFailover accepted(
@@ -271,11 +268,10 @@ public final class FailoverRecords {
 
   private Duration limit(String key, Map<String, String> annotations, Duration otherwise) {
     return seconds(annotations.get(ApiGroups.PREFIX + key))
-        .or(
-            () ->
-                Optional.ofNullable(tenant.zone().timeouts())
-                    .map(t -> t.get(key))
-                    .map(Duration::ofSeconds))
+        .or(() ->
+            Optional.ofNullable(tenant.zone().timeouts())
+                .map(t -> t.get(key))
+                .map(Duration::ofSeconds))
         .orElse(otherwise);
   }
 

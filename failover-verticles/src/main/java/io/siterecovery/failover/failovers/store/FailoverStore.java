@@ -70,11 +70,10 @@ public final class FailoverStore {
     ResourceHandle object = failovers.named(name);
     return call.apply(object)
         .<Void>mapEmpty()
-        .recover(
-            e ->
-                e instanceof KubernetesFailure f && f.reason() == Reason.CONFLICT
-                    ? object.read().compose(_ -> Future.failedFuture(e))
-                    : Future.failedFuture(e));
+        .recover(e ->
+            e instanceof KubernetesFailure f && f.reason() == Reason.CONFLICT
+                ? object.read().compose(_ -> Future.failedFuture(e))
+                : Future.failedFuture(e));
   }
 
   /** Reads a Failover from the API server. */

@@ -70,13 +70,8 @@ public final class FactIndex implements ChangeDetector.Disks {
         if (vm.definition() != null) {
           vm.definition()
               .needs()
-              .forEach(
-                  n ->
-                      set(
-                          needing,
-                          new Configuration(n.kind(), n.namespace(), n.name()),
-                          machine,
-                          on));
+              .forEach(n ->
+                  set(needing, new Configuration(n.kind(), n.namespace(), n.name()), machine, on));
         }
       }
       case PersistentVolumeClaimFact pvc -> claim(key, pvc, on);
@@ -151,12 +146,11 @@ public final class FactIndex implements ChangeDetector.Disks {
    */
   int countWithFencingToken(String deployment) {
     Set<List<String>> vms = new HashSet<>();
-    withFencingToken.forEach(
-        (owner, machines) -> {
-          if (owner.startsWith(deployment + "/")) {
-            machines.forEach(vm -> vms.add(List.of(vm.namespace(), vm.name())));
-          }
-        });
+    withFencingToken.forEach((owner, machines) -> {
+      if (owner.startsWith(deployment + "/")) {
+        machines.forEach(vm -> vms.add(List.of(vm.namespace(), vm.name())));
+      }
+    });
     return vms.size();
   }
 
@@ -195,15 +189,13 @@ public final class FactIndex implements ChangeDetector.Disks {
         // Only the claimRef of the cluster-scoped volume counts: any PVC can name a volume.
         .filter(link -> link.getKey().namespace().isEmpty())
         .map(Map.Entry::getValue)
-        .filter(
-            claim ->
-                !claim.namespace().equals(namespace)
-                    || users(cluster, namespace, claim.name()).stream().noneMatch(vms::contains))
-        .map(
-            claim ->
-                claim.namespace().equals(namespace)
-                    ? "PVC " + claim.namespace() + "/" + claim.name()
-                    : "a PVC of another namespace")
+        .filter(claim ->
+            !claim.namespace().equals(namespace)
+                || users(cluster, namespace, claim.name()).stream().noneMatch(vms::contains))
+        .map(claim ->
+            claim.namespace().equals(namespace)
+                ? "PVC " + claim.namespace() + "/" + claim.name()
+                : "a PVC of another namespace")
         .sorted()
         .findFirst();
   }
@@ -246,11 +238,10 @@ public final class FactIndex implements ChangeDetector.Disks {
     Set<String> vms = new HashSet<>();
     needing
         .getOrDefault(new Configuration(key.kind(), key.namespace(), key.name()), Set.of())
-        .forEach(
-            machine -> {
-              namespaces.add(machine.namespace());
-              vms.add(machine.name());
-            });
+        .forEach(machine -> {
+          namespaces.add(machine.namespace());
+          vms.add(machine.name());
+        });
     return namespaces.size() <= 1
         ? new Change.Machines(namespaces.stream().findFirst().orElse(key.namespace()), vms)
         : new Change.Everything();

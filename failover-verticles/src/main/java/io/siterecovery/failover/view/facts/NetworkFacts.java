@@ -142,10 +142,9 @@ public final class NetworkFacts {
   /** The groups whose selectors match one of these VMs, and have refused it as ambiguous. */
   public List<GroupId> refusing(String namespace, Set<String> vms) {
     return selections.keySet().stream()
-        .filter(
-            group ->
-                group.namespace().equals(namespace)
-                    && !Collections.disjoint(vms, selection(group).ambiguous()))
+        .filter(group ->
+            group.namespace().equals(namespace)
+                && !Collections.disjoint(vms, selection(group).ambiguous()))
         .toList();
   }
 

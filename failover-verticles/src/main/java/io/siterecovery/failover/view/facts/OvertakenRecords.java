@@ -59,12 +59,11 @@ final class OvertakenRecords {
   List<OvertakenRecord> of(
       CollectionKey collection, Function<FactKey, @Nullable ClusterFact> known) {
     List<OvertakenRecord> found = new ArrayList<>();
-    records.forEach(
-        (key, record) -> {
-          if (CollectionKey.of(key).equals(collection)) {
-            found.add(new OvertakenRecord(key, record, known.apply(key)));
-          }
-        });
+    records.forEach((key, record) -> {
+      if (CollectionKey.of(key).equals(collection)) {
+        found.add(new OvertakenRecord(key, record, known.apply(key)));
+      }
+    });
     return found;
   }
 }

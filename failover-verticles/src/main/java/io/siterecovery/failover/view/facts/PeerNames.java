@@ -92,11 +92,10 @@ final class PeerNames {
             state.promotionScore(),
             state.volumes(),
             state.peers().stream()
-                .map(
-                    p ->
-                        nodes.contains(p.name())
-                            ? p
-                            : named(p, byId.getOrDefault(p.nodeId(), p.name())))
+                .map(p ->
+                    nodes.contains(p.name())
+                        ? p
+                        : named(p, byId.getOrDefault(p.nodeId(), p.name())))
                 .toList(),
             state.options(),
             state.quorumWithoutPeer(),

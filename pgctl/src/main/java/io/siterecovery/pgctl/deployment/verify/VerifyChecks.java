@@ -78,15 +78,13 @@ final class VerifyChecks {
     return storageClass
         .path("parameters")
         .propertyStream()
-        .filter(
-            one ->
-                one.getKey().toLowerCase(Locale.ROOT).matches("(.*/)?(placementcount|autoplace)"))
+        .filter(one ->
+            one.getKey().toLowerCase(Locale.ROOT).matches("(.*/)?(placementcount|autoplace)"))
         .filter(one -> one.getValue().asText().strip().equals("1"))
         .findFirst()
-        .map(
-            one ->
-                "%s has one replica (%s: 1). Use a class with a replica at each site"
-                    .formatted(name, one.getKey()));
+        .map(one ->
+            "%s has one replica (%s: 1). Use a class with a replica at each site"
+                .formatted(name, one.getKey()));
   }
 
   /**
@@ -147,11 +145,10 @@ final class VerifyChecks {
                 .filter(e -> VOLUME_ERRORS.contains(e.path("reason").asText()))
                 .filter(e -> e.path("count").asInt() > 1)
                 .toList())
-        .map(
-            why ->
-                new Blocked(
-                    "node %s cannot use the volume: %s%s"
-                        .formatted(pod.at("/spec/nodeName").asText(), why, PORTS)));
+        .map(why ->
+            new Blocked(
+                "node %s cannot use the volume: %s%s"
+                    .formatted(pod.at("/spec/nodeName").asText(), why, PORTS)));
   }
 
   /** The state of a VM whose guest has not reported yet. */
@@ -183,12 +180,11 @@ final class VerifyChecks {
       return Optional.of(new Failed("the guest got an I/O error when it read its disk"));
     }
     return log.start()
-        .map(
-            start ->
-                start
-                    .loss(acknowledged)
-                    .<VerifyState>map(loss -> new Failed("data was lost: " + loss))
-                    .orElseGet(() -> writes(log, start.highest())));
+        .map(start ->
+            start
+                .loss(acknowledged)
+                .<VerifyState>map(loss -> new Failed("data was lost: " + loss))
+                .orElseGet(() -> writes(log, start.highest())));
   }
 
   /** Done once the guest has made a later write than this one. */

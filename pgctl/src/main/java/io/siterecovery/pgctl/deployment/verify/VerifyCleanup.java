@@ -69,13 +69,12 @@ final class VerifyCleanup {
     NavigableSet<String> names = new TreeSet<>();
     for (Scope scope : scopes(run)) {
       scope.metadata().stream()
-          .filter(
-              object ->
-                  object
-                      .path("labels")
-                      .path(VerifyRun.NAMESPACE_LABEL)
-                      .asText(scope.namespace())
-                      .equals(run.namespace()))
+          .filter(object ->
+              object
+                  .path("labels")
+                  .path(VerifyRun.NAMESPACE_LABEL)
+                  .asText(scope.namespace())
+                  .equals(run.namespace()))
           .forEach(object -> VerifyRun.nameOf(object).ifPresent(names::add));
     }
     return names;
@@ -101,23 +100,21 @@ final class VerifyCleanup {
     remove(central(ResourceKind.PROTECTION_REQUEST));
     wait.until(this::recordVolumes);
     remove(atSites(run, ResourceKind.PERSISTENT_VOLUME_CLAIM));
-    wait.until(
-        () -> {
-          List<String> left = remaining();
-          return left.isEmpty()
-              ? VerifyState.DONE
-              : new VerifyState.Blocked(left.getFirst() + " still exists");
-        });
+    wait.until(() -> {
+      List<String> left = remaining();
+      return left.isEmpty()
+          ? VerifyState.DONE
+          : new VerifyState.Blocked(left.getFirst() + " still exists");
+    });
     return awaitVolumes();
   }
 
   private void returnToPrimary() {
     // A group that is deleted before its first reconcile may still be claimed afterwards.
-    wait.until(
-        () ->
-            run.group().resource().has("status")
-                ? VerifyState.DONE
-                : new VerifyState.Blocked(VerifyChecks.NO_STATUS));
+    wait.until(() ->
+        run.group().resource().has("status")
+            ? VerifyState.DONE
+            : new VerifyState.Blocked(VerifyChecks.NO_STATUS));
     Optional<GroupOwnershipSpec.Holder> owner = run.ownership().map(GroupOwnershipSpec::holder);
     if (owner.isEmpty()
         || Boolean.TRUE.equals(owner.get().unclaimed())
@@ -152,19 +149,18 @@ final class VerifyCleanup {
 
   /** Deletes the run's objects, and waits until they are gone. */
   private void remove(List<Scope> scopes) {
-    wait.until(
-        () -> {
-          VerifyState state = VerifyState.DONE;
-          for (Scope scope : scopes) {
-            for (JsonNode object : scope.metadata()) {
-              if (VerifyRun.nameOf(object).equals(Optional.of(run.name()))) {
-                delete(scope, object);
-                state = new VerifyState.Waiting(describe(scope, object) + " is being deleted");
-              }
-            }
+    wait.until(() -> {
+      VerifyState state = VerifyState.DONE;
+      for (Scope scope : scopes) {
+        for (JsonNode object : scope.metadata()) {
+          if (VerifyRun.nameOf(object).equals(Optional.of(run.name()))) {
+            delete(scope, object);
+            state = new VerifyState.Waiting(describe(scope, object) + " is being deleted");
           }
-          return state;
-        });
+        }
+      }
+      return state;
+    });
   }
 
   private static void delete(Scope scope, JsonNode metadata) {
@@ -220,11 +216,10 @@ final class VerifyCleanup {
         result = "only retained volumes are left";
         continue;
       }
-      wait.until(
-          () ->
-              volume.site().find(path).isEmpty()
-                  ? VerifyState.DONE
-                  : new VerifyState.Waiting("the provisioner has not deleted " + what));
+      wait.until(() ->
+          volume.site().find(path).isEmpty()
+              ? VerifyState.DONE
+              : new VerifyState.Waiting("the provisioner has not deleted " + what));
     }
     return result;
   }

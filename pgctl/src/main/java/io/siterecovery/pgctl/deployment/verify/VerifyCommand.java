@@ -138,17 +138,16 @@ public final class VerifyCommand implements Callable<Integer> {
     CompletableFuture<Boolean> finished = new CompletableFuture<>();
     // The process ends when its hooks do, so this one waits for the cleanup.
     Thread onInterrupt =
-        new Thread(
-            () -> {
-              if (!finished.isDone()) {
-                terminal.warning(
-                    keep
-                        ? "Interrupted"
-                        : "Interrupted. Removing the test VM first, which can take a few minutes");
-                wait.cancel();
-                finished.join();
-              }
-            });
+        new Thread(() -> {
+          if (!finished.isDone()) {
+            terminal.warning(
+                keep
+                    ? "Interrupted"
+                    : "Interrupted. Removing the test VM first, which can take a few minutes");
+            wait.cancel();
+            finished.join();
+          }
+        });
     Runtime.getRuntime().addShutdownHook(onInterrupt);
     try {
       boolean removed =

@@ -41,11 +41,10 @@ final class VerifyPrerequisites {
         quorum.list(ResourceKind.PROTECTION_ZONE, home).stream()
             .findFirst()
             .map(Zone::new)
-            .orElseThrow(
-                () ->
-                    failure(
-                        "deployment %s does not exist on %s. To list the deployments, run: pgctl deployment list"
-                            .formatted(deployment, quorum.name())));
+            .orElseThrow(() ->
+                failure(
+                    "deployment %s does not exist on %s. To list the deployments, run: pgctl deployment list"
+                        .formatted(deployment, quorum.name())));
     String namespace = clusters.namespace();
     if (!zone.covers(namespace)) {
       throw failure(
@@ -68,12 +67,11 @@ final class VerifyPrerequisites {
     return clusters
         .site(role)
         .map(Site::api)
-        .orElseThrow(
-            () ->
-                Failure.configuration(
-                    ("a verification needs both sites, but the %s cluster is not configured. Register it"
-                            + " with pgctl config add-cluster --role %s, and omit --kubeconfig and --context")
-                        .formatted(role.title(), role.value())));
+        .orElseThrow(() ->
+            Failure.configuration(
+                ("a verification needs both sites, but the %s cluster is not configured. Register it"
+                        + " with pgctl config add-cluster --role %s, and omit --kubeconfig and --context")
+                    .formatted(role.title(), role.value())));
   }
 
   /** Names all missing permissions at once. */
@@ -140,11 +138,9 @@ final class VerifyPrerequisites {
     JsonNode storageClass =
         run.primary()
             .find(ApiServer.path(ResourceKind.STORAGE_CLASS, null, name))
-            .orElseThrow(
-                () ->
-                    failure(
-                        "storage class %s does not exist on %s"
-                            .formatted(name, run.primary().name())));
+            .orElseThrow(() ->
+                failure(
+                    "storage class %s does not exist on %s".formatted(name, run.primary().name())));
     Optional<String> fault =
         run.usesOperator() ? Optional.empty() : VerifyChecks.unreplicated(storageClass);
     if (fault.isPresent()) {

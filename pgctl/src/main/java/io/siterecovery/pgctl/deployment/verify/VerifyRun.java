@@ -64,10 +64,9 @@ record VerifyRun(
     }
     // The DRBD Operator creates the replica's PVC without our labels, and never deletes it.
     return Optional.of(object.substring(0, length))
-        .filter(
-            run ->
-                metadata.path("labels").path(LABEL).asText().equals(run)
-                    || object.equals(run + "-backing"));
+        .filter(run ->
+            metadata.path("labels").path(LABEL).asText().equals(run)
+                || object.equals(run + "-backing"));
   }
 
   VerifyRun named(String other) {

@@ -58,12 +58,11 @@ final class VerifySteps implements AutoCloseable {
     VerifyPrerequisites.requireOwnSites(run);
     VerifyPrerequisites.checkClass(run, guest.disk().storageClass(), report::warn);
     VerifyPrerequisites.dryRun(run, guest, fillPod(image));
-    wait.until(
-        () ->
-            run.quorum().list(ResourceKind.PROTECTION_ZONE, run.zone().namespace()).stream()
-                .findFirst()
-                .map(zone -> VerifyChecks.sites(new Zone(zone)))
-                .orElse(new VerifyState.Failed("the deployment was deleted")));
+    wait.until(() ->
+        run.quorum().list(ResourceKind.PROTECTION_ZONE, run.zone().namespace()).stream()
+            .findFirst()
+            .map(zone -> VerifyChecks.sites(new Zone(zone)))
+            .orElse(new VerifyState.Failed("the deployment was deleted")));
     for (String other : VerifyCleanup.runs(run)) {
       report.warn(
           other + " is from another verification. If that has ended, remove it with --cleanup");
@@ -100,13 +99,12 @@ final class VerifySteps implements AutoCloseable {
             ResourceKind.PROTECTION_REQUEST,
             run.name(),
             ProtectCommand.spec(run.name(), run.namespace(), run.zone().primary()));
-    wait.until(
-        () ->
-            VerifyChecks.protection(
-                run.quorum().get(request),
-                run.quorum().list(ResourceKind.DRBD_VOLUME, run.zone().namespace()).stream()
-                    .filter(one -> one.at("/metadata/name").asText().endsWith(run.name()))
-                    .toList()));
+    wait.until(() ->
+        VerifyChecks.protection(
+            run.quorum().get(request),
+            run.quorum().list(ResourceKind.DRBD_VOLUME, run.zone().namespace()).stream()
+                .filter(one -> one.at("/metadata/name").asText().endsWith(run.name()))
+                .toList()));
     return restarted(run.primary());
   }
 

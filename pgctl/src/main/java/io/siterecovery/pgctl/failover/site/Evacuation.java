@@ -129,13 +129,12 @@ public final class Evacuation {
                 return preview;
               });
       return groups.stream()
-          .flatMap(
-              group -> {
-                Failure failure = previews.failed().get(group);
-                return failure == null
-                    ? previews.done().getOrDefault(group, Optional.empty()).stream()
-                    : Optional.of(GroupPreview.blocked(group, failure.sentence())).stream();
-              })
+          .flatMap(group -> {
+            Failure failure = previews.failed().get(group);
+            return failure == null
+                ? previews.done().getOrDefault(group, Optional.empty()).stream()
+                : Optional.of(GroupPreview.blocked(group, failure.sentence())).stream();
+          })
           .toList();
     }
   }

@@ -41,10 +41,8 @@ record GroupPreviewer(
               .formatted(deployment));
     }
     return overview.groups().stream()
-        .filter(
-            group ->
-                deployment == null
-                    || overview.deployment(group).filter(deployment::equals).isPresent())
+        .filter(group ->
+            deployment == null || overview.deployment(group).filter(deployment::equals).isPresent())
         .filter(group -> route.takes(overview, group))
         .sorted(Comparator.comparingInt(Group::priority))
         .toList();

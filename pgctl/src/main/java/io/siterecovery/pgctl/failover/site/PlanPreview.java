@@ -60,16 +60,15 @@ record PlanPreview(
     Map<StoredPlan, List<GroupPreview>> plans = byPlan();
     Table table = new Table("PLAN", "STAGES", "VMS", "DATA LOSS", "EXPECTED");
     List<GroupPreview> others = new ArrayList<>(site.groups());
-    plans.forEach(
-        (plan, groups) -> {
-          others.removeAll(groups);
-          table.row(
-              plan.name(),
-              names(stages(plan, groups), SiteRecovery.Stage::name),
-              SitePreview.kinds(groups),
-              dataLoss(groups),
-              expected(plan, groups));
-        });
+    plans.forEach((plan, groups) -> {
+      others.removeAll(groups);
+      table.row(
+          plan.name(),
+          names(stages(plan, groups), SiteRecovery.Stage::name),
+          SitePreview.kinds(groups),
+          dataLoss(groups),
+          expected(plan, groups));
+    });
     if (!others.isEmpty()) {
       table.row(
           "-",
@@ -84,10 +83,9 @@ record PlanPreview(
   private static List<SiteRecovery.Stage> stages(StoredPlan plan, List<GroupPreview> groups) {
     Set<String> ids = groups.stream().map(one -> one.group().id()).collect(Collectors.toSet());
     return plan.stages().stream()
-        .map(
-            stage ->
-                new SiteRecovery.Stage(
-                    stage.name(), stage.groups().stream().filter(ids::contains).toList()))
+        .map(stage ->
+            new SiteRecovery.Stage(
+                stage.name(), stage.groups().stream().filter(ids::contains).toList()))
         .filter(stage -> !stage.groups().isEmpty())
         .toList();
   }
@@ -110,11 +108,10 @@ record PlanPreview(
 
   private static List<FailoverStatus> dryRuns(List<GroupPreview> groups) {
     return groups.stream()
-        .flatMap(
-            one ->
-                one.basis() instanceof Basis.Checked(_, var dryRun)
-                    ? Stream.of(dryRun)
-                    : Stream.empty())
+        .flatMap(one ->
+            one.basis() instanceof Basis.Checked(_, var dryRun)
+                ? Stream.of(dryRun)
+                : Stream.empty())
         .toList();
   }
 
@@ -151,10 +148,9 @@ record PlanPreview(
   void print(Terminal terminal) {
     totalLoss(site.groups())
         .filter(loss -> !byPlan().isEmpty() || loss.since() != null)
-        .ifPresent(
-            loss ->
-                terminal.warning(
-                    DataLossText.LABEL + DataLossText.of(loss, ServerClock.LATEST.now(), false)));
+        .ifPresent(loss ->
+            terminal.warning(
+                DataLossText.LABEL + DataLossText.of(loss, ServerClock.LATEST.now(), false)));
     byPlan().forEach((plan, groups) -> print(terminal, plan, groups));
     if (!options.ignorePlans) {
       catalog
@@ -192,11 +188,10 @@ record PlanPreview(
                   .formatted(plan.name(), RunAdvice.awaited(approval, user.get())));
     }
     plan.problem()
-        .ifPresent(
-            why ->
-                terminal.warning(
-                    "Plan %s is invalid, and the groups that it cannot recover start without it: %s"
-                        .formatted(plan.name(), why)));
+        .ifPresent(why ->
+            terminal.warning(
+                "Plan %s is invalid, and the groups that it cannot recover start without it: %s"
+                    .formatted(plan.name(), why)));
   }
 
   void printOpenRuns(Terminal terminal) {
@@ -257,13 +252,12 @@ record PlanPreview(
       }
     }
     return byCause.entrySet().stream()
-        .map(
-            gap ->
-                "%s starts %s without %s, against its boot order"
-                    .formatted(
-                        group.group().id(),
-                        names(gap.getValue(), vm -> vm),
-                        names(List.copyOf(gap.getKey()), vm -> vm)))
+        .map(gap ->
+            "%s starts %s without %s, against its boot order"
+                .formatted(
+                    group.group().id(),
+                    names(gap.getValue(), vm -> vm),
+                    names(List.copyOf(gap.getKey()), vm -> vm)))
         .toList();
   }
 
@@ -276,10 +270,9 @@ record PlanPreview(
     for (SiteRecovery.Stage stage : plan.stages()) {
       List<String> early =
           stage.groups().stream()
-              .filter(
-                  id ->
-                      Stream.ofNullable(previewed.get(id))
-                          .anyMatch(group -> !starting(group, confirmed).isEmpty()))
+              .filter(id ->
+                  Stream.ofNullable(previewed.get(id))
+                      .anyMatch(group -> !starting(group, confirmed).isEmpty()))
               .toList();
       if (!missing.isEmpty() && !early.isEmpty()) {
         return Optional.of(
@@ -300,11 +293,10 @@ record PlanPreview(
   private static List<String> starting(GroupPreview group, boolean confirmed) {
     return group.vms().stream()
         .filter(vm -> !vm.staysOff())
-        .filter(
-            vm ->
-                vm.kind() == Kind.READY
-                    || vm.kind() == Kind.WAITING
-                    || (confirmed && vm.kind() == Kind.NEEDS_CONFIRMATION))
+        .filter(vm ->
+            vm.kind() == Kind.READY
+                || vm.kind() == Kind.WAITING
+                || (confirmed && vm.kind() == Kind.NEEDS_CONFIRMATION))
         .map(VmPreview::name)
         .toList();
   }

@@ -148,10 +148,8 @@ final class SiteCatalog {
   Optional<StoredRun> runOf(Group group, SiteRoute route) {
     return openRuns.stream()
         .filter(run -> serves(run, group, route))
-        .filter(
-            run ->
-                run.steps().stream()
-                    .anyMatch(step -> step.name().equals(group.id()) && step.isOpen()))
+        .filter(run ->
+            run.steps().stream().anyMatch(step -> step.name().equals(group.id()) && step.isOpen()))
         .findFirst();
   }
 

@@ -84,10 +84,9 @@ final class SiteDisplay implements AutoCloseable {
             .formatted(group, result.arrived(), result.vms().size(), end.targetCluster(), details));
     // The preview has already explained the other VMs.
     Outcome.notRecovered(end).stream()
-        .filter(
-            vm ->
-                preview.vms().stream()
-                    .noneMatch(one -> one.name().equals(vm.name()) && !one.why().isEmpty()))
+        .filter(vm ->
+            preview.vms().stream()
+                .noneMatch(one -> one.name().equals(vm.name()) && !one.why().isEmpty()))
         .forEach(vm -> FailoverSummary.printNotRecovered(terminal, vm));
   }
 

@@ -106,10 +106,9 @@ final class SiteExecution {
         start(
             previews.stream()
                 .filter(preview -> !waiting.contains(preview.group().id()))
-                .filter(
-                    preview ->
-                        preview.basis() instanceof Basis.Checked
-                            || preview.basis() instanceof Basis.Unchecked)
+                .filter(preview ->
+                    preview.basis() instanceof Basis.Checked
+                        || preview.basis() instanceof Basis.Unchecked)
                 .toList()));
     return Results.of(tasks);
   }
@@ -133,21 +132,18 @@ final class SiteExecution {
     for (Group group : started.uncertain()) {
       requests.remove(group);
       // The exit code must not claim that nothing was changed.
-      watches.add(
-          () ->
-              Results.of(
-                  GroupResult.unfinished(
-                      Objects.requireNonNull(agreed.get(group)), Outcome.TIMED_OUT)));
+      watches.add(() ->
+          Results.of(
+              GroupResult.unfinished(
+                  Objects.requireNonNull(agreed.get(group)), Outcome.TIMED_OUT)));
     }
     started
         .runs()
-        .forEach(
-            (run, groups) -> {
-              groups.forEach(requests::remove);
-              watches.add(
-                  new SiteRunWatch(display, run, groups.stream().map(agreed::get).toList())
-                      ::follow);
-            });
+        .forEach((run, groups) -> {
+          groups.forEach(requests::remove);
+          watches.add(
+              new SiteRunWatch(display, run, groups.stream().map(agreed::get).toList())::follow);
+        });
     Attempts<Group, String> created =
         Attempts.of(
             List.copyOf(requests.keySet()),
@@ -158,15 +154,14 @@ final class SiteExecution {
     for (Group group : requests.keySet()) {
       GroupPreview preview = Objects.requireNonNull(agreed.get(group));
       Failure failure = created.failed().get(group);
-      watches.add(
-          () ->
-              Results.of(
-                  failure != null
-                      ? failed(preview, failure)
-                      : follow(
-                          preview,
-                          location(group),
-                          Objects.requireNonNull(created.done().get(group)))));
+      watches.add(() ->
+          Results.of(
+              failure != null
+                  ? failed(preview, failure)
+                  : follow(
+                      preview,
+                      location(group),
+                      Objects.requireNonNull(created.done().get(group)))));
     }
     return watches;
   }

@@ -87,14 +87,13 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
       FailoverSummary.warn(terminal, preview.group().namespace(), preview.vms());
       preview.vms().stream()
           .filter(vm -> !vm.disksLeftBehind().isEmpty())
-          .forEach(
-              vm ->
-                  terminal.warning(
-                      "%s/%s will start without these disks, which do not fail over: %s"
-                          .formatted(
-                              preview.group().namespace(),
-                              vm.name(),
-                              String.join(", ", vm.disksLeftBehind()))));
+          .forEach(vm ->
+              terminal.warning(
+                  "%s/%s will start without these disks, which do not fail over: %s"
+                      .formatted(
+                          preview.group().namespace(),
+                          vm.name(),
+                          String.join(", ", vm.disksLeftBehind()))));
     }
     plans.print(terminal);
   }
@@ -147,21 +146,20 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
       }
     }
     List<String> causes = new ArrayList<>();
-    texts.forEach(
-        (cause, text) -> {
-          List<Map.Entry<String, List<String>>> all =
-              List.copyOf(affected.getOrDefault(cause, Map.of()).entrySet());
-          causes.add(
-              "%s (%s): %s%s"
-                  .formatted(
-                      all.getFirst().getKey(),
-                      UserText.names(all.getFirst().getValue(), name -> name),
-                      text,
-                      all.size() == 1
-                          ? ""
-                          : "\nThe same applies to "
-                              + UserText.names(all.subList(1, all.size()), Map.Entry::getKey)));
-        });
+    texts.forEach((cause, text) -> {
+      List<Map.Entry<String, List<String>>> all =
+          List.copyOf(affected.getOrDefault(cause, Map.of()).entrySet());
+      causes.add(
+          "%s (%s): %s%s"
+              .formatted(
+                  all.getFirst().getKey(),
+                  UserText.names(all.getFirst().getValue(), name -> name),
+                  text,
+                  all.size() == 1
+                      ? ""
+                      : "\nThe same applies to "
+                          + UserText.names(all.subList(1, all.size()), Map.Entry::getKey)));
+    });
     causes.stream().limit(MAX_CAUSES).forEach(cause -> terminal.sentence("  - ", "    ", cause));
     if (causes.size() > MAX_CAUSES) {
       terminal.println(
@@ -282,9 +280,8 @@ record SitePreview(Overview overview, SiteRoute route, List<GroupPreview> groups
 
   private List<String> names(Kind kind) {
     return groups.stream()
-        .flatMap(
-            preview ->
-                preview.vms(kind).stream().map(vm -> preview.group().namespace() + "/" + vm.name()))
+        .flatMap(preview ->
+            preview.vms(kind).stream().map(vm -> preview.group().namespace() + "/" + vm.name()))
         .toList();
   }
 }

@@ -48,20 +48,17 @@ record SiteRun(FailoverOptions options, SiteCatalog catalog) {
    */
   Started start(Map<Group, FailoverRequest> requests) {
     Map<Batch, List<Group>> batches = new LinkedHashMap<>();
-    requests.forEach(
-        (group, request) ->
-            catalog
-                .home(group)
-                .map(home -> new Batch(home, shared(home.zone(), request)))
-                .ifPresent(
-                    batch -> batches.computeIfAbsent(batch, _ -> new ArrayList<>()).add(group)));
+    requests.forEach((group, request) ->
+        catalog
+            .home(group)
+            .map(home -> new Batch(home, shared(home.zone(), request)))
+            .ifPresent(batch -> batches.computeIfAbsent(batch, _ -> new ArrayList<>()).add(group)));
     Started started = new Started(new LinkedHashMap<>(), new ArrayList<>());
-    batches.forEach(
-        (batch, groups) -> {
-          for (List<Group> part : split(groups, this::planName)) {
-            create(batch, part, requests, started);
-          }
-        });
+    batches.forEach((batch, groups) -> {
+      for (List<Group> part : split(groups, this::planName)) {
+        create(batch, part, requests, started);
+      }
+    });
     return started;
   }
 
@@ -78,13 +75,12 @@ record SiteRun(FailoverOptions options, SiteCatalog catalog) {
   /** Keeps each run within its limits, and the groups of a plan in one run. */
   static <G> List<List<G>> split(List<G> groups, Function<G, Optional<String>> planName) {
     Map<Object, List<G>> units = new LinkedHashMap<>();
-    groups.forEach(
-        group ->
-            units
-                .computeIfAbsent(
-                    planName.apply(group).<Object>map(plan -> plan).orElse(group),
-                    _ -> new ArrayList<>())
-                .add(group));
+    groups.forEach(group ->
+        units
+            .computeIfAbsent(
+                planName.apply(group).<Object>map(plan -> plan).orElse(group),
+                _ -> new ArrayList<>())
+            .add(group));
     List<List<G>> parts = new ArrayList<>();
     int plans = 0;
     for (List<G> unit : units.values()) {

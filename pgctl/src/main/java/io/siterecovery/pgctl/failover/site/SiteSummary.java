@@ -69,13 +69,12 @@ record SiteSummary(SitePreview preview, List<GroupResult> results, List<String> 
   }
 
   private void printDecisionCommands(Terminal terminal) {
-    decisionCommands.forEach(
-        command ->
-            terminal.println(
-                (command.contains(" approve ")
-                        ? "  To continue, an approver runs:  "
-                        : "  To continue, run:  ")
-                    + command));
+    decisionCommands.forEach(command ->
+        terminal.println(
+            (command.contains(" approve ")
+                    ? "  To continue, an approver runs:  "
+                    : "  To continue, run:  ")
+                + command));
   }
 
   private String next(UnaryOperator<String> scoped) {
@@ -94,11 +93,10 @@ record SiteSummary(SitePreview preview, List<GroupResult> results, List<String> 
   private void list(Terminal terminal, String label, State state) {
     List<String> names =
         results.stream()
-            .flatMap(
-                result ->
-                    result.vms().stream()
-                        .filter(vm -> vm.state() == state)
-                        .map(vm -> result.group().namespace() + "/" + vm.name()))
+            .flatMap(result ->
+                result.vms().stream()
+                    .filter(vm -> vm.state() == state)
+                    .map(vm -> result.group().namespace() + "/" + vm.name()))
             .toList();
     if (!names.isEmpty()) {
       terminal.sentence(

@@ -32,14 +32,13 @@ class AttemptsTest {
   @Test
   void an_unreachable_cluster_is_not_waited_for_again() {
     AtomicInteger begun = new AtomicInteger();
-    assertThatThrownBy(
-            () ->
-                Attempts.of(
-                    MANY,
-                    _ -> {
-                      begun.incrementAndGet();
-                      throw unreachable();
-                    }))
+    assertThatThrownBy(() ->
+            Attempts.of(
+                MANY,
+                _ -> {
+                  begun.incrementAndGet();
+                  throw unreachable();
+                }))
         .hasMessage("request timed out");
     assertThat(begun).hasValue(Attempts.MAX_CONCURRENT);
 

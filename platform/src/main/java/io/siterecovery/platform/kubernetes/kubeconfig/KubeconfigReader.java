@@ -178,13 +178,12 @@ public final class KubeconfigReader {
           certificate(user, "client-certificate-data"), key(user), token.orElse(null));
     }
     return new Kubeconfig.Credential.Token(
-        token.orElseThrow(
-            () ->
-                user.refused(
-                    "token",
-                    "the user has neither a token nor a client certificate with"
-                        + " its key; "
-                        + Advice.MAKE)));
+        token.orElseThrow(() ->
+            user.refused(
+                "token",
+                "the user has neither a token nor a client certificate with"
+                    + " its key; "
+                    + Advice.MAKE)));
   }
 
   private static Optional<SecretText> token(Section user) throws Kubeconfig.Refused {

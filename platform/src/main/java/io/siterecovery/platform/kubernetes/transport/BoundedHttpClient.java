@@ -115,12 +115,11 @@ record BoundedHttpClient(HttpClient transport, Runnable succeeded) implements Ht
       if (!isWatch(request) && response.body() instanceof AsyncBody body) {
         var _ =
             inTime(request, body.done())
-                .whenComplete(
-                    (_, failure) -> {
-                      if (failure != null) {
-                        body.cancel();
-                      }
-                    });
+                .whenComplete((_, failure) -> {
+                  if (failure != null) {
+                    body.cancel();
+                  }
+                });
       }
     }
 

@@ -30,11 +30,10 @@ record ConnectionProbe(
     // Calls use the first connection, and prove nothing about the others.
     AtomicBoolean single = new AtomicBoolean(true);
     return check(within, onEachConnection(single), single::get)
-        .exceptionallyCompose(
-            thrown ->
-                ApiResponses.isNotConnected(thrown)
-                    ? CompletableFuture.failedFuture(thrown)
-                    : check(within, onNewConnection(replaced), () -> true))
+        .exceptionallyCompose(thrown ->
+            ApiResponses.isNotConnected(thrown)
+                ? CompletableFuture.failedFuture(thrown)
+                : check(within, onNewConnection(replaced), () -> true))
         .thenAcceptAsync(
             response -> response.ifPresent(ApiResponses::requireAlive), ApiConnection.EXECUTOR);
   }
@@ -45,45 +44,42 @@ record ConnectionProbe(
     long before = successes.getAsLong();
     return PauseTolerantTimeout.of(within, response)
         .thenApply(Optional::of)
-        .exceptionallyCompose(
-            thrown ->
-                thrown.getCause() instanceof TimeoutException
-                        && callsCount.getAsBoolean()
-                        && successes.getAsLong() > before
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : CompletableFuture.failedFuture(thrown));
+        .exceptionallyCompose(thrown ->
+            thrown.getCause() instanceof TimeoutException
+                    && callsCount.getAsBoolean()
+                    && successes.getAsLong() > before
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(thrown));
   }
 
   private CompletableFuture<RawResponse> onEachConnection(AtomicBoolean single) {
     CompletableFuture<RawResponse> response = new CompletableFuture<>();
-    connections.onLoop(
-        () -> {
-          List<Future<RawResponse>> all =
-              connections.used().stream().map(to -> ask(to, response)).toList();
-          single.set(all.size() == 1);
-          Future.all(all)
-              .map(_ -> all.getFirst().result())
-              .onComplete(response::complete, response::completeExceptionally);
-        });
+    connections.onLoop(() -> {
+      List<Future<RawResponse>> all =
+          connections.used().stream().map(to -> ask(to, response)).toList();
+      single.set(all.size() == 1);
+      Future.all(all)
+          .map(_ -> all.getFirst().result())
+          .onComplete(response::complete, response::completeExceptionally);
+    });
     return response;
   }
 
   private CompletableFuture<RawResponse> onNewConnection(Runnable replaced) {
     CompletableFuture<RawResponse> response = new CompletableFuture<>();
-    connections.onLoop(
-        () -> {
-          Future<HttpClientConnection> candidate = connections.candidate();
-          var _ =
-              response.whenCompleteAsync(
-                  (_, failure) -> {
-                    connections.tested(candidate, failure == null);
-                    if (failure == null) {
-                      replaced.run();
-                    }
-                  },
-                  connections::onLoop);
-          ask(candidate, response).onComplete(response::complete, response::completeExceptionally);
-        });
+    connections.onLoop(() -> {
+      Future<HttpClientConnection> candidate = connections.candidate();
+      var _ =
+          response.whenCompleteAsync(
+              (_, failure) -> {
+                connections.tested(candidate, failure == null);
+                if (failure == null) {
+                  replaced.run();
+                }
+              },
+              connections::onLoop);
+      ask(candidate, response).onComplete(response::complete, response::completeExceptionally);
+    });
     return response;
   }
 

@@ -63,12 +63,11 @@ final class Connections implements HttpClientAgent {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getTimeout());
     boolean watch = request.getURI().contains("?watch=true");
     Promise<HttpClientRequest> opened = Promise.promise();
-    onLoop(
-        () ->
-            (watch ? ifStreamIsFree(present()) : present())
-                .compose(to -> open(to, request.setTimeout(-1)))
-                .compose(unsent -> until(deadline, unsent))
-                .onComplete(opened));
+    onLoop(() ->
+        (watch ? ifStreamIsFree(present()) : present())
+            .compose(to -> open(to, request.setTimeout(-1)))
+            .compose(unsent -> until(deadline, unsent))
+            .onComplete(opened));
     return opened.future();
   }
 
@@ -188,21 +187,18 @@ final class Connections implements HttpClientAgent {
     Future<HttpClientConnection> made = promise.future();
     addresses
         .lookUp(loop)
-        .compose(
-            checked ->
-                addresses.firstThatWorks(
-                    checked,
-                    next -> client.connect(new HttpConnectOptions(options).setServer(next))))
-        .onSuccess(
-            to -> {
-              to.closeHandler(closed -> forget(made));
-              // Each request reports the failure. Without a handler, it would also be
-              // logged.
-              to.exceptionHandler(failure -> {});
-              if (to.protocolVersion() == HttpVersion.HTTP_2) {
-                to.goAwayHandler(leaving -> forget(made));
-              }
-            })
+        .compose(checked ->
+            addresses.firstThatWorks(
+                checked, next -> client.connect(new HttpConnectOptions(options).setServer(next))))
+        .onSuccess(to -> {
+          to.closeHandler(closed -> forget(made));
+          // Each request reports the failure. Without a handler, it would also be
+          // logged.
+          to.exceptionHandler(failure -> {});
+          if (to.protocolVersion() == HttpVersion.HTTP_2) {
+            to.goAwayHandler(leaving -> forget(made));
+          }
+        })
         .onFailure(failure -> forget(made))
         .onComplete(promise);
     return made;

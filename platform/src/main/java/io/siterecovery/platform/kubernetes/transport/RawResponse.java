@@ -29,12 +29,11 @@ public record RawResponse(int code, String body) {
     // The future reports the failure. Without a handler, it would also be logged.
     request.exceptionHandler(_ -> {});
     var _ =
-        awaited.whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                request.cancel();
-              }
-            });
+        awaited.whenComplete((_, failure) -> {
+          if (failure != null) {
+            request.cancel();
+          }
+        });
     if (awaited.isDone()) {
       return Future.failedFuture("the call has ended");
     }
@@ -44,14 +43,13 @@ public record RawResponse(int code, String body) {
   private static Future<RawResponse> read(HttpClientResponse response) {
     Promise<RawResponse> reply = Promise.promise();
     Buffer bytes = Buffer.buffer();
-    response.handler(
-        chunk -> {
-          if (bytes.length() + chunk.length() > MAX_BYTES) {
-            reply.tryFail(tooLarge());
-          } else {
-            bytes.appendBuffer(chunk);
-          }
-        });
+    response.handler(chunk -> {
+      if (bytes.length() + chunk.length() > MAX_BYTES) {
+        reply.tryFail(tooLarge());
+      } else {
+        bytes.appendBuffer(chunk);
+      }
+    });
     response.exceptionHandler(reply::tryFail);
     response.endHandler(
         _ -> reply.tryComplete(new RawResponse(response.statusCode(), bytes.toString())));

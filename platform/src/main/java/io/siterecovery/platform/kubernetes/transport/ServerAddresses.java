@@ -81,10 +81,9 @@ final class ServerAddresses {
     return connect
         .apply(next)
         .onSuccess(_ -> last = next)
-        .recover(
-            failure ->
-                left.size() == 1
-                    ? Future.failedFuture(failure)
-                    : firstThatWorks(left.subList(1, left.size()), connect));
+        .recover(failure ->
+            left.size() == 1
+                ? Future.failedFuture(failure)
+                : firstThatWorks(left.subList(1, left.size()), connect));
   }
 }

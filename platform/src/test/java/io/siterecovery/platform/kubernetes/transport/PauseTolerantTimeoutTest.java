@@ -18,9 +18,8 @@ class PauseTolerantTimeoutTest {
   @Test
   void a_call_without_a_response_times_out() {
     long begun = System.nanoTime();
-    assertThatThrownBy(
-            () ->
-                PauseTolerantTimeout.of(Duration.ofMillis(60), response).get(10, TimeUnit.SECONDS))
+    assertThatThrownBy(() ->
+            PauseTolerantTimeout.of(Duration.ofMillis(60), response).get(10, TimeUnit.SECONDS))
         .hasCauseInstanceOf(TimeoutException.class);
     assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(60_000_000);
   }

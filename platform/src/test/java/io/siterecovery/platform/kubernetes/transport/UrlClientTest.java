@@ -117,30 +117,24 @@ class UrlClientTest {
   private int serve(HttpServerOptions options) {
     return vertx
         .createHttpServer(options)
-        .requestHandler(
-            request ->
-                request
-                    .body()
-                    .onSuccess(
-                        body -> {
-                          received.add(
-                              "%s %s %s %s"
-                                  .formatted(
-                                      request.method(),
-                                      request.uri(),
-                                      request.getHeader("Authorization"),
-                                      body));
-                          switch (request.uri()) {
-                            case "/hangs" -> {}
-                            case "/moved" ->
-                                request
-                                    .response()
-                                    .setStatusCode(307)
-                                    .putHeader("Location", "/v1")
-                                    .end();
-                            default -> request.response().end("[]");
-                          }
-                        }))
+        .requestHandler(request ->
+            request
+                .body()
+                .onSuccess(body -> {
+                  received.add(
+                      "%s %s %s %s"
+                          .formatted(
+                              request.method(),
+                              request.uri(),
+                              request.getHeader("Authorization"),
+                              body));
+                  switch (request.uri()) {
+                    case "/hangs" -> {}
+                    case "/moved" ->
+                        request.response().setStatusCode(307).putHeader("Location", "/v1").end();
+                    default -> request.response().end("[]");
+                  }
+                }))
         .listen(0, "127.0.0.1")
         .await()
         .actualPort();

@@ -77,14 +77,13 @@ public final class MutatingPolicies {
   private static void merge(ObjectNode into, JsonNode desired) {
     desired
         .properties()
-        .forEach(
-            field -> {
-              if (field.getValue().isObject()) {
-                merge(Json.child(into, field.getKey()), field.getValue());
-              } else {
-                into.set(field.getKey(), field.getValue());
-              }
-            });
+        .forEach(field -> {
+          if (field.getValue().isObject()) {
+            merge(Json.child(into, field.getKey()), field.getValue());
+          } else {
+            into.set(field.getKey(), field.getValue());
+          }
+        });
   }
 
   private static Expression expression(JsonNode mutation) throws CelFailure {

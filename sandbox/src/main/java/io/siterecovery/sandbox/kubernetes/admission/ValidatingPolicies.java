@@ -180,11 +180,10 @@ public final class ValidatingPolicies {
     if (stopped.isPresent()) {
       stopped.get().stream()
           .filter(param -> Json.text(param.path("metadata"), "namespace").equals(namespace))
-          .filter(
-              param ->
-                  ref.has("name")
-                      ? Json.text(param.path("metadata"), "name").equals(Json.text(ref, "name"))
-                      : Selector.selects(ref.path("selector"), param))
+          .filter(param ->
+              ref.has("name")
+                  ? Json.text(param.path("metadata"), "name").equals(Json.text(ref, "name"))
+                  : Selector.selects(ref.path("selector"), param))
           .forEach(found::add);
     } else if (ref.has("name")) {
       Stored param = store.get(table, namespace, Json.text(ref, "name"));

@@ -202,13 +202,12 @@ public final class ManagedFields {
         paths.forEach(path -> message.append("\n- ").append(path));
       }
       separator = "\n";
-      paths.forEach(
-          path ->
-              causes
-                  .addObject()
-                  .put("reason", "FieldManagerConflict")
-                  .put("message", "conflict with " + who)
-                  .put("field", path));
+      paths.forEach(path ->
+          causes
+              .addObject()
+              .put("reason", "FieldManagerConflict")
+              .put("message", "conflict with " + who)
+              .put("field", path));
     }
     return new ApiError(409, "Conflict", message.toString(), details.details());
   }
@@ -259,17 +258,16 @@ public final class ManagedFields {
 
   private ObjectNode writeTo(ObjectNode object) {
     ArrayNode entries = Json.array();
-    sets.forEach(
-        (manager, set) -> {
-          ObjectNode entry = entries.addObject();
-          entry.put("manager", manager.name()).put("operation", manager.operation());
-          entry.put("apiVersion", manager.apiVersion());
-          entry.put("time", times.get(manager)).put("fieldsType", "FieldsV1");
-          entry.set("fieldsV1", set.write());
-          if (!manager.subresource().isEmpty()) {
-            entry.put("subresource", manager.subresource());
-          }
-        });
+    sets.forEach((manager, set) -> {
+      ObjectNode entry = entries.addObject();
+      entry.put("manager", manager.name()).put("operation", manager.operation());
+      entry.put("apiVersion", manager.apiVersion());
+      entry.put("time", times.get(manager)).put("fieldsType", "FieldsV1");
+      entry.set("fieldsV1", set.write());
+      if (!manager.subresource().isEmpty()) {
+        entry.put("subresource", manager.subresource());
+      }
+    });
     ObjectNode meta = Json.meta(object);
     if (entries.isEmpty()) {
       meta.remove(FIELD);

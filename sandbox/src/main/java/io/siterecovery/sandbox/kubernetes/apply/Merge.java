@@ -35,14 +35,13 @@ final class Merge {
     if (parts.isEmpty()) {
       into.add();
     }
-    parts.forEach(
-        (step, part) -> {
-          FieldSet child = into.at(step);
-          collect(inner(rule, step), part, child);
-          if (!step.startsWith("f:")) {
-            child.add();
-          }
-        });
+    parts.forEach((step, part) -> {
+      FieldSet child = into.at(step);
+      collect(inner(rule, step), part, child);
+      if (!step.startsWith("f:")) {
+        child.add();
+      }
+    });
   }
 
   /** Returns the live value with all values of the configuration. */
@@ -52,9 +51,8 @@ final class Merge {
     }
     Map<String, JsonNode> merged = parts(rule, live);
     parts(rule, desired)
-        .forEach(
-            (step, part) ->
-                merged.merge(step, part, (old, given) -> merge(inner(rule, step), old, given)));
+        .forEach((step, part) ->
+            merged.merge(step, part, (old, given) -> merge(inner(rule, step), old, given)));
     return whole(live, merged);
   }
 
@@ -65,15 +63,14 @@ final class Merge {
     }
     Map<String, JsonNode> parts = parts(rule, value);
     last.children()
-        .forEach(
-            (step, child) -> {
-              FieldSet others = kept.children().get(step);
-              if (others == null) {
-                parts.remove(step);
-              } else {
-                parts.computeIfPresent(step, (s, p) -> prune(inner(rule, s), p, child, others));
-              }
-            });
+        .forEach((step, child) -> {
+          FieldSet others = kept.children().get(step);
+          if (others == null) {
+            parts.remove(step);
+          } else {
+            parts.computeIfPresent(step, (s, p) -> prune(inner(rule, s), p, child, others));
+          }
+        });
     return whole(value, parts);
   }
 

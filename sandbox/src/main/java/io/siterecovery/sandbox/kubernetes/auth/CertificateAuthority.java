@@ -43,16 +43,15 @@ public final class CertificateAuthority {
   public CertificateAuthority(String clusterName, boolean rsa) {
     this.rsa = rsa;
     authority =
-        built(
-            () ->
-                template("CN=" + Rdn.escapeValue(clusterName + "-ca"))
-                    .setIsCertificateAuthority(true)
-                    .addExtensionOctetString(SUBJECT_KEY_ID, false, der("0410" + keyId))
-                    .setKeyUsage(
-                        true,
-                        CertificateBuilder.KeyUsage.keyCertSign,
-                        CertificateBuilder.KeyUsage.digitalSignature)
-                    .buildSelfSigned());
+        built(() ->
+            template("CN=" + Rdn.escapeValue(clusterName + "-ca"))
+                .setIsCertificateAuthority(true)
+                .addExtensionOctetString(SUBJECT_KEY_ID, false, der("0410" + keyId))
+                .setKeyUsage(
+                    true,
+                    CertificateBuilder.KeyUsage.keyCertSign,
+                    CertificateBuilder.KeyUsage.digitalSignature)
+                .buildSelfSigned());
   }
 
   public String certificatePem() {
@@ -61,64 +60,61 @@ public final class CertificateAuthority {
 
   public Credential server() {
     return credential(
-        built(
-            () ->
-                template("CN=kube-apiserver")
-                    .addSanIpAddress("127.0.0.1")
-                    .addSanDnsName("localhost")
-                    .addSanDnsName("kubernetes.default.svc")
-                    .setKeyUsage(true, CertificateBuilder.KeyUsage.digitalSignature)
-                    .addExtendedKeyUsageServerAuth()
-                    .buildIssuedBy(authority)));
+        built(() ->
+            template("CN=kube-apiserver")
+                .addSanIpAddress("127.0.0.1")
+                .addSanDnsName("localhost")
+                .addSanDnsName("kubernetes.default.svc")
+                .setKeyUsage(true, CertificateBuilder.KeyUsage.digitalSignature)
+                .addExtendedKeyUsageServerAuth()
+                .buildIssuedBy(authority)));
   }
 
   /** A certificate for one DNS name, such as that of a Service. */
   public Credential server(String dnsName) {
     return credential(
-        built(
-            () ->
-                template("CN=server")
-                    .addSanDnsName(dnsName)
-                    .setKeyUsage(true, CertificateBuilder.KeyUsage.digitalSignature)
-                    .addExtendedKeyUsageServerAuth()
-                    .buildIssuedBy(authority)));
+        built(() ->
+            template("CN=server")
+                .addSanDnsName(dnsName)
+                .setKeyUsage(true, CertificateBuilder.KeyUsage.digitalSignature)
+                .addExtendedKeyUsageServerAuth()
+                .buildIssuedBy(authority)));
   }
 
   public Credential client(User user) {
     StringBuilder subject = new StringBuilder("CN=" + Rdn.escapeValue(user.name()));
     user.groups().forEach(group -> subject.append(",O=").append(Rdn.escapeValue(group)));
     return credential(
-        built(
-            () ->
-                template(subject.toString())
-                    .setKeyUsage(true, CertificateBuilder.KeyUsage.digitalSignature)
-                    .addExtendedKeyUsageClientAuth()
-                    .buildIssuedBy(authority)));
+        built(() ->
+            template(subject.toString())
+                .setKeyUsage(true, CertificateBuilder.KeyUsage.digitalSignature)
+                .addExtendedKeyUsageClientAuth()
+                .buildIssuedBy(authority)));
   }
 
   /** A kubeconfig with a new certificate, for a server of this authority on loopback. */
   public String kubeconfig(String cluster, int port, User user) {
     Credential client = client(user);
     return """
-        apiVersion: v1
-        kind: Config
-        clusters:
-        - name: %1$s
-          cluster:
-            server: https://127.0.0.1:%2$d
-            certificate-authority-data: %3$s
-        users:
-        - name: "%4$s"
-          user:
-            client-certificate-data: %5$s
-            client-key-data: %6$s
-        contexts:
-        - name: %1$s
-          context:
-            cluster: %1$s
-            user: "%4$s"
-        current-context: %1$s
-        """
+    apiVersion: v1
+    kind: Config
+    clusters:
+    - name: %1$s
+      cluster:
+        server: https://127.0.0.1:%2$d
+        certificate-authority-data: %3$s
+    users:
+    - name: "%4$s"
+      user:
+        client-certificate-data: %5$s
+        client-key-data: %6$s
+    contexts:
+    - name: %1$s
+      context:
+        cluster: %1$s
+        user: "%4$s"
+    current-context: %1$s
+    """
         .formatted(
             cluster,
             port,

@@ -138,16 +138,15 @@ public final class Discovery {
     list.putObject("metadata");
     ArrayNode items = list.putArray("items");
     Map<String, List<String>> groups = core ? Map.of("", List.of("v1")) : groups();
-    groups.forEach(
-        (group, versions) -> {
-          ObjectNode item = items.addObject();
-          ObjectNode meta = item.putObject("metadata");
-          if (!group.isEmpty()) {
-            meta.put("name", group);
-          }
-          ArrayNode listed = item.putArray("versions");
-          versions.forEach(version -> listed.add(aggregatedVersion(group, version)));
-        });
+    groups.forEach((group, versions) -> {
+      ObjectNode item = items.addObject();
+      ObjectNode meta = item.putObject("metadata");
+      if (!group.isEmpty()) {
+        meta.put("name", group);
+      }
+      ArrayNode listed = item.putArray("versions");
+      versions.forEach(version -> listed.add(aggregatedVersion(group, version)));
+    });
     return list;
   }
 

@@ -21,23 +21,22 @@ public final class ForwardedPort {
 
   public static void open(Vertx vertx, HttpServerRequest http, String host, int port) {
     http.toWebSocket()
-        .onSuccess(
-            client -> {
-              client.pause();
-              client.exceptionHandler(_ -> client.close());
-              client.writeBinaryMessage(message(DATA).appendUnsignedShortLE(port));
-              client.writeBinaryMessage(message(ERROR).appendUnsignedShortLE(port));
-              NetClient node = vertx.createNetClient();
-              client.closeHandler(_ -> node.close());
-              node.connect(port, host)
-                  .onComplete(
-                      pod -> join(client, pod),
-                      refused -> {
-                        client.writeBinaryMessage(
-                            message(ERROR).appendString("error forwarding port: " + refused));
-                        client.resume().close();
-                      });
-            })
+        .onSuccess(client -> {
+          client.pause();
+          client.exceptionHandler(_ -> client.close());
+          client.writeBinaryMessage(message(DATA).appendUnsignedShortLE(port));
+          client.writeBinaryMessage(message(ERROR).appendUnsignedShortLE(port));
+          NetClient node = vertx.createNetClient();
+          client.closeHandler(_ -> node.close());
+          node.connect(port, host)
+              .onComplete(
+                  pod -> join(client, pod),
+                  refused -> {
+                    client.writeBinaryMessage(
+                        message(ERROR).appendString("error forwarding port: " + refused));
+                    client.resume().close();
+                  });
+        })
         .onFailure(_ -> http.connection().close());
   }
 
@@ -45,12 +44,11 @@ public final class ForwardedPort {
     pod.handler(bytes -> client.writeBinaryMessage(message(DATA).appendBuffer(bytes)));
     pod.exceptionHandler(_ -> client.close());
     pod.closeHandler(_ -> client.close());
-    client.binaryMessageHandler(
-        message -> {
-          if (message.length() > 1 && message.getByte(0) == DATA) {
-            pod.write(message.getBuffer(1, message.length()));
-          }
-        });
+    client.binaryMessageHandler(message -> {
+      if (message.length() > 1 && message.getByte(0) == DATA) {
+        pod.write(message.getBuffer(1, message.length()));
+      }
+    });
     client.resume();
   }
 

@@ -162,15 +162,14 @@ public final class Listener extends VerticleBase {
       return;
     }
     Context loop = context;
-    workers.execute(
-        () -> {
-          Reply reply = respond(http, certified, body);
-          try {
-            loop.runOnContext(v -> send(http, reply));
-          } catch (RejectedExecutionException stopped) {
-            log.debug("the server stopped before it could respond", stopped);
-          }
-        });
+    workers.execute(() -> {
+      Reply reply = respond(http, certified, body);
+      try {
+        loop.runOnContext(v -> send(http, reply));
+      } catch (RejectedExecutionException stopped) {
+        log.debug("the server stopped before it could respond", stopped);
+      }
+    });
   }
 
   private Reply respond(HttpServerRequest http, User certified, Buffer body) {

@@ -196,11 +196,10 @@ final class WatchStream {
 
   /** Closes the connection without an end of the stream, like a network fault. */
   void drop() {
-    context.runOnContext(
-        v -> {
-          close();
-          response.reset();
-        });
+    context.runOnContext(v -> {
+      close();
+      response.reset();
+    });
   }
 
   private void close() {

@@ -80,14 +80,13 @@ public final class JsonPath {
   private static Step filter(String field, boolean equal, String value) {
     JsonPath path = parse("." + field);
     return (from, found) ->
-        from.forEach(
-            element -> {
-              List<JsonNode> values = path.find(element);
-              boolean same = !values.isEmpty() && values.getFirst().asText().equals(value);
-              if (same == equal) {
-                found.add(element);
-              }
-            });
+        from.forEach(element -> {
+          List<JsonNode> values = path.find(element);
+          boolean same = !values.isEmpty() && values.getFirst().asText().equals(value);
+          if (same == equal) {
+            found.add(element);
+          }
+        });
   }
 
   private static void all(JsonNode from, List<JsonNode> found) {

@@ -16,14 +16,13 @@ public final class MergePatch {
     ObjectNode result = target instanceof ObjectNode object ? object : Json.object();
     changes
         .properties()
-        .forEach(
-            change -> {
-              if (change.getValue().isNull()) {
-                result.remove(change.getKey());
-              } else {
-                result.set(change.getKey(), apply(result.path(change.getKey()), change.getValue()));
-              }
-            });
+        .forEach(change -> {
+          if (change.getValue().isNull()) {
+            result.remove(change.getKey());
+          } else {
+            result.set(change.getKey(), apply(result.path(change.getKey()), change.getValue()));
+          }
+        });
     return result;
   }
 }

@@ -93,12 +93,11 @@ public final class StrategicMerge {
     if (MERGED_SETS.contains(field)) {
       ArrayNode merged = target.get(field) instanceof ArrayNode existing ? existing : Json.array();
       List<String> known = Json.strings(merged);
-      list.forEach(
-          element -> {
-            if (!known.contains(element.asText())) {
-              merged.add(element);
-            }
-          });
+      list.forEach(element -> {
+        if (!known.contains(element.asText())) {
+          merged.add(element);
+        }
+      });
       target.set(field, merged);
       return;
     }
@@ -171,12 +170,11 @@ public final class StrategicMerge {
     if (target.get(field) instanceof ArrayNode existing) {
       List<String> gone = Json.strings(removed);
       ArrayNode kept = Json.array();
-      existing.forEach(
-          element -> {
-            if (!gone.contains(element.asText())) {
-              kept.add(element);
-            }
-          });
+      existing.forEach(element -> {
+        if (!gone.contains(element.asText())) {
+          kept.add(element);
+        }
+      });
       target.set(field, kept);
     }
   }

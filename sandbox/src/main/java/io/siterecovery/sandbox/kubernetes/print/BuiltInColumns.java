@@ -272,12 +272,11 @@ public final class BuiltInColumns implements Columns {
     TreeSet<String> roles = new TreeSet<>();
     Json.at(node, "metadata", "labels")
         .fieldNames()
-        .forEachRemaining(
-            label -> {
-              if (label.startsWith(prefix)) {
-                roles.add(label.substring(prefix.length()));
-              }
-            });
+        .forEachRemaining(label -> {
+          if (label.startsWith(prefix)) {
+            roles.add(label.substring(prefix.length()));
+          }
+        });
     return orNone(String.join(",", roles));
   }
 
@@ -302,15 +301,14 @@ public final class BuiltInColumns implements Columns {
 
   private static String modes(JsonNode modes) {
     return Json.strings(modes).stream()
-        .map(
-            mode ->
-                switch (mode) {
-                  case "ReadWriteOnce" -> "RWO";
-                  case "ReadOnlyMany" -> "ROX";
-                  case "ReadWriteMany" -> "RWX";
-                  case "ReadWriteOncePod" -> "RWOP";
-                  default -> mode;
-                })
+        .map(mode ->
+            switch (mode) {
+              case "ReadWriteOnce" -> "RWO";
+              case "ReadOnlyMany" -> "ROX";
+              case "ReadWriteMany" -> "RWX";
+              case "ReadWriteOncePod" -> "RWOP";
+              default -> mode;
+            })
         .collect(Collectors.joining(","));
   }
 

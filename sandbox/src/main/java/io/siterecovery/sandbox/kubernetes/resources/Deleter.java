@@ -188,9 +188,8 @@ public final class Deleter {
   private boolean isEmpty(String namespace) {
     return cluster.catalog().all().stream()
         .filter(ApiResource::namespaced)
-        .allMatch(
-            resource ->
-                cluster.store().list(cluster.table(resource), namespace).objects().isEmpty());
+        .allMatch(resource ->
+            cluster.store().list(cluster.table(resource), namespace).objects().isEmpty());
   }
 
   private void removeInstances(Stored definition) {

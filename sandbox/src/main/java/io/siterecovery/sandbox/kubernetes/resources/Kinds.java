@@ -104,12 +104,11 @@ final class Kinds {
       spec.remove(List.of("activeDeadlineSeconds", "tolerations"));
       for (String list : List.of("containers", "initContainers")) {
         spec.path(list)
-            .forEach(
-                container -> {
-                  if (container instanceof ObjectNode known) {
-                    known.remove("image");
-                  }
-                });
+            .forEach(container -> {
+              if (container instanceof ObjectNode known) {
+                known.remove("image");
+              }
+            });
       }
       return spec;
     }

@@ -84,11 +84,10 @@ public final class Writer {
     Stored created =
         cluster
             .store()
-            .atomically(
-                () -> {
-                  requireNamespace(call, resource, name);
-                  return cluster.store().create(table, stored, origin(call, "create"));
-                });
+            .atomically(() -> {
+              requireNamespace(call, resource, name);
+              return cluster.store().create(table, stored, origin(call, "create"));
+            });
     if (created == null) {
       throw ApiError.alreadyExists(resource, name);
     }

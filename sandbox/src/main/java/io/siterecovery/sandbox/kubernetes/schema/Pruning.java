@@ -24,13 +24,12 @@ final class Pruning {
       schema.properties().forEach((name, field) -> setDefault(object, name, field));
       object
           .properties()
-          .forEach(
-              entry -> {
-                SchemaNode field = schema.field(entry.getKey());
-                if (field != null) {
-                  setDefaults(field, entry.getValue());
-                }
-              });
+          .forEach(entry -> {
+            SchemaNode field = schema.field(entry.getKey());
+            if (field != null) {
+              setDefaults(field, entry.getValue());
+            }
+          });
     } else if (value.isArray()) {
       SchemaNode items = schema.items();
       if (items != null) {

@@ -57,10 +57,8 @@ final class TypedValue {
     Map<String, CelType> fields = new HashMap<>();
     schema
         .properties()
-        .forEach(
-            (name, field) ->
-                type(field, path + "." + name)
-                    .ifPresent(t -> fields.put(ObjectType.escaped(name), t)));
+        .forEach((name, field) ->
+            type(field, path + "." + name).ifPresent(t -> fields.put(ObjectType.escaped(name), t)));
     if (path.isEmpty() || schema.embeddedResource()) {
       fields.put("apiVersion", SimpleType.STRING);
       fields.put("kind", SimpleType.STRING);
@@ -79,16 +77,13 @@ final class TypedValue {
     if (json.isObject()) {
       Map<String, Object> map = new LinkedHashMap<>();
       json.properties()
-          .forEach(
-              entry -> {
-                String name = entry.getKey();
-                SchemaNode field = schema.field(name);
-                map.put(
-                    schema.properties().containsKey(name) ? ObjectType.escaped(name) : name,
-                    field == null
-                        ? Expression.value(entry.getValue())
-                        : of(field, entry.getValue()));
-              });
+          .forEach(entry -> {
+            String name = entry.getKey();
+            SchemaNode field = schema.field(name);
+            map.put(
+                schema.properties().containsKey(name) ? ObjectType.escaped(name) : name,
+                field == null ? Expression.value(entry.getValue()) : of(field, entry.getValue()));
+          });
       return map;
     }
     if (json.isNumber() && schema.type().equals("number")) {

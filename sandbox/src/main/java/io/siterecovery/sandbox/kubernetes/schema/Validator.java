@@ -70,18 +70,17 @@ final class Validator {
     atMost(schema, "maxProperties", value.size(), path, "\"\"", " properties");
     value
         .properties()
-        .forEach(
-            entry -> {
-              SchemaNode field = schema.field(entry.getKey());
-              if (field != null) {
-                shape(
-                    field,
-                    entry.getValue(),
-                    schema.properties().containsKey(entry.getKey())
-                        ? child(path, entry.getKey())
-                        : path + "." + entry.getKey());
-              }
-            });
+        .forEach(entry -> {
+          SchemaNode field = schema.field(entry.getKey());
+          if (field != null) {
+            shape(
+                field,
+                entry.getValue(),
+                schema.properties().containsKey(entry.getKey())
+                    ? child(path, entry.getKey())
+                    : path + "." + entry.getKey());
+          }
+        });
   }
 
   private void list(SchemaNode schema, JsonNode value, String path) {
@@ -211,17 +210,16 @@ final class Validator {
     if (value.isObject()) {
       value
           .properties()
-          .forEach(
-              entry -> {
-                SchemaNode field = schema.field(entry.getKey());
-                if (field != null) {
-                  rules(
-                      field,
-                      entry.getValue(),
-                      before == null ? null : before.get(entry.getKey()),
-                      child(path, entry.getKey()));
-                }
-              });
+          .forEach(entry -> {
+            SchemaNode field = schema.field(entry.getKey());
+            if (field != null) {
+              rules(
+                  field,
+                  entry.getValue(),
+                  before == null ? null : before.get(entry.getKey()),
+                  child(path, entry.getKey()));
+            }
+          });
     }
     SchemaNode items = schema.items();
     if (value.isArray() && items != null) {

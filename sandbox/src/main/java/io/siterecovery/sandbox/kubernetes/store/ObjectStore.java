@@ -41,17 +41,16 @@ public final class ObjectStore {
   public record Owned(String resource, Stored object) {}
 
   public List<Owned> ownedBy(String uid) {
-    return atomically(
-        () -> {
-          List<Owned> found = new ArrayList<>();
-          for (OwnerIndex.Dependent dependent : owners.of(uid)) {
-            Stored stored = dependent.table().objects.get(dependent.key());
-            if (stored != null) {
-              found.add(new Owned(dependent.table().resource(), stored));
-            }
-          }
-          return found;
-        });
+    return atomically(() -> {
+      List<Owned> found = new ArrayList<>();
+      for (OwnerIndex.Dependent dependent : owners.of(uid)) {
+        Stored stored = dependent.table().objects.get(dependent.key());
+        if (stored != null) {
+          found.add(new Owned(dependent.table().resource(), stored));
+        }
+      }
+      return found;
+    });
   }
 
   /** Whether an object with this uid exists. Searches all objects, so it is for rare calls only. */
@@ -80,12 +79,11 @@ public final class ObjectStore {
 
   /** The current content of all tables. It consists of references, so it is cheap. */
   public Map<ObjectTable, Listing> snapshot() {
-    return atomically(
-        () -> {
-          Map<ObjectTable, Listing> all = new HashMap<>();
-          tables.values().forEach(table -> all.put(table, list(table, "")));
-          return all;
-        });
+    return atomically(() -> {
+      Map<ObjectTable, Listing> all = new HashMap<>();
+      tables.values().forEach(table -> all.put(table, list(table, "")));
+      return all;
+    });
   }
 
   /** Runs the action under the write lock; writes inside it are part of it. */
@@ -100,33 +98,30 @@ public final class ObjectStore {
 
   /** Stores a new object. Returns null if one of that name exists. */
   public @Nullable Stored create(ObjectTable table, ObjectNode object, Origin origin) {
-    return atomically(
-        () -> {
-          String key = keyOf(object);
-          return table.objects.containsKey(key)
-              ? null
-              : put(table, Change.Type.ADDED, object, null, origin);
-        });
+    return atomically(() -> {
+      String key = keyOf(object);
+      return table.objects.containsKey(key)
+          ? null
+          : put(table, Change.Type.ADDED, object, null, origin);
+    });
   }
 
   /** Replaces this version. Returns null if it is no longer the current one. */
   public @Nullable Stored replace(
       ObjectTable table, Stored expected, ObjectNode object, Origin origin) {
-    return atomically(
-        () ->
-            isCurrent(table, expected)
-                ? put(table, Change.Type.MODIFIED, object, expected, origin)
-                : null);
+    return atomically(() ->
+        isCurrent(table, expected)
+            ? put(table, Change.Type.MODIFIED, object, expected, origin)
+            : null);
   }
 
   /** Removes this version. Returns null if it is no longer the current one. */
   public @Nullable Stored remove(
       ObjectTable table, Stored expected, ObjectNode last, Origin origin) {
-    return atomically(
-        () ->
-            isCurrent(table, expected)
-                ? put(table, Change.Type.DELETED, last, expected, origin)
-                : null);
+    return atomically(() ->
+        isCurrent(table, expected)
+            ? put(table, Change.Type.DELETED, last, expected, origin)
+            : null);
   }
 
   /** A watch on everything after the resourceVersion. */
@@ -148,11 +143,10 @@ public final class ObjectStore {
 
   /** Forgets all changes: every later watch from an old resourceVersion gets 410 Gone. */
   public void forgetChanges() {
-    atomically(
-        () -> {
-          tables.values().forEach(table -> table.log.dropAll());
-          return revision;
-        });
+    atomically(() -> {
+      tables.values().forEach(table -> table.log.dropAll());
+      return revision;
+    });
   }
 
   public int watchCount() {

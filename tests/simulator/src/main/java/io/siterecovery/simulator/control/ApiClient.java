@@ -223,9 +223,8 @@ final class ApiClient implements KubernetesApi {
             ? read(what, effect)
             : write(new Write(key(LINSTOR, "", request.path()), what, body), effect);
     sent.onFailure(received::tryFail)
-        .onSuccess(
-            _ ->
-                done.future().onSuccess(response -> respond(() -> received.tryComplete(response))));
+        .onSuccess(_ ->
+            done.future().onSuccess(response -> respond(() -> received.tryComplete(response))));
     return received.future();
   }
 

@@ -125,11 +125,10 @@ final class ClusterWatcher {
   void listAnew(String qualifiedKind) {
     streams.values().stream()
         .filter(s -> s.kind.resource().qualified().equals(qualifiedKind))
-        .forEach(
-            s -> {
-              s.listed = false;
-              s.list(random.around(5 * EventQueue.MILLI));
-            });
+        .forEach(s -> {
+          s.listed = false;
+          s.list(random.around(5 * EventQueue.MILLI));
+        });
   }
 
   private void changed(Change change) {
@@ -150,16 +149,15 @@ final class ClusterWatcher {
         .after(
             takes,
             () ->
-                process.deliver(
-                    () -> {
-                      if (closed) {
-                        return;
-                      }
-                      turned(reachable);
-                      process
-                          .agenda()
-                          .after(reachable ? CALM : DOUBT, () -> process.deliver(this::again));
-                    }));
+                process.deliver(() -> {
+                  if (closed) {
+                    return;
+                  }
+                  turned(reachable);
+                  process
+                      .agenda()
+                      .after(reachable ? CALM : DOUBT, () -> process.deliver(this::again));
+                }));
   }
 
   private void again() {
@@ -188,13 +186,12 @@ final class ClusterWatcher {
     corrections++;
     progressed();
     out.settled()
-        .onComplete(
-            _ -> {
-              corrections--;
-              if (!closed) {
-                progressed();
-              }
-            });
+        .onComplete(_ -> {
+          corrections--;
+          if (!closed) {
+            progressed();
+          }
+        });
   }
 
   private void publish() {
@@ -216,13 +213,12 @@ final class ClusterWatcher {
       return;
     }
     out.settled()
-        .onComplete(
-            _ -> {
-              if (!closed && isListed()) {
-                complete = true;
-                publish();
-              }
-            });
+        .onComplete(_ -> {
+          if (!closed && isListed()) {
+            complete = true;
+            publish();
+          }
+        });
   }
 
   private void apply(ClusterFacts.Change change) {
@@ -314,12 +310,11 @@ final class ClusterWatcher {
           .after(
               random.around(3 * EventQueue.MILLI),
               () ->
-                  process.deliver(
-                      () -> {
-                        if (mine == life && !closed) {
-                          listed(there);
-                        }
-                      }));
+                  process.deliver(() -> {
+                    if (mine == life && !closed) {
+                      listed(there);
+                    }
+                  }));
     }
 
     private void listed(List<Stored> there) {
@@ -358,15 +353,14 @@ final class ClusterWatcher {
             .after(
                 lag,
                 () ->
-                    process.deliver(
-                        () -> {
-                          if (mine == life) {
-                            waking = NO_RUN;
-                            if (listedIn == mine && !closed) {
-                              drain();
-                            }
-                          }
-                        }));
+                    process.deliver(() -> {
+                      if (mine == life) {
+                        waking = NO_RUN;
+                        if (listedIn == mine && !closed) {
+                          drain();
+                        }
+                      }
+                    }));
       }
     }
 
@@ -394,26 +388,24 @@ final class ClusterWatcher {
           .after(
               until,
               () ->
-                  process.deliver(
-                      () -> {
-                        if (mine == life && !closed) {
-                          list(random.around(5 * EventQueue.MILLI));
-                        }
-                      }));
+                  process.deliver(() -> {
+                    if (mine == life && !closed) {
+                      list(random.around(5 * EventQueue.MILLI));
+                    }
+                  }));
     }
 
     private void lost() {
       life++;
       watching = false;
       pending.clear();
-      process.deliver(
-          () -> {
-            if (!closed) {
-              listed = false;
-              progressed();
-              retry(life);
-            }
-          });
+      process.deliver(() -> {
+        if (!closed) {
+          listed = false;
+          progressed();
+          retry(life);
+        }
+      });
     }
 
     private void retry(int mine) {
@@ -422,12 +414,11 @@ final class ClusterWatcher {
           .after(
               random.around(EventQueue.SECOND),
               () ->
-                  process.deliver(
-                      () -> {
-                        if (mine == life && !closed) {
-                          list(random.around(5 * EventQueue.MILLI));
-                        }
-                      }));
+                  process.deliver(() -> {
+                    if (mine == life && !closed) {
+                      list(random.around(5 * EventQueue.MILLI));
+                    }
+                  }));
     }
 
     private String location(Stored object) {

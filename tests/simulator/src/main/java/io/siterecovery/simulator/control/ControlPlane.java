@@ -84,11 +84,10 @@ public final class ControlPlane {
   public void retireAllButLast() {
     for (Process process : processes.subList(0, processes.size() - 1)) {
       if (process.alive() && works(process)) {
-        process.deliver(
-            () -> {
-              retire(process);
-              reassign();
-            });
+        process.deliver(() -> {
+          retire(process);
+          reassign();
+        });
       }
     }
   }
@@ -105,12 +104,11 @@ public final class ControlPlane {
     Process process = current();
     // The broker numbers the assignments. A process that sleeps meanwhile gets an old number.
     long first = nextAssignments();
-    process.deliver(
-        () -> {
-          tenancies.getOrDefault(process, List.of()).forEach(TenantProcess::close);
-          trace.log(process.name(), () -> "is reassigned its deployments");
-          assign(process, first);
-        });
+    process.deliver(() -> {
+      tenancies.getOrDefault(process, List.of()).forEach(TenantProcess::close);
+      trace.log(process.name(), () -> "is reassigned its deployments");
+      assign(process, first);
+    });
   }
 
   private long nextAssignments() {

@@ -43,12 +43,11 @@ final class KindWatch implements Watch {
     this.namespace = namespace;
     this.network = network;
     this.handler = handler;
-    server.listen(
-        change -> {
-          if (change.key().kind().equals(kind)) {
-            schedule(3 * EventQueue.MILLI);
-          }
-        });
+    server.listen(change -> {
+      if (change.key().kind().equals(kind)) {
+        schedule(3 * EventQueue.MILLI);
+      }
+    });
     schedule(20 * EventQueue.MILLI);
   }
 
@@ -65,10 +64,9 @@ final class KindWatch implements Watch {
     scheduled = false;
     if (!network.reaches(server.name())) {
       if (!lost) {
-        report(
-            () ->
-                handler.lost(
-                    new KubernetesFailure(KubernetesFailure.Reason.UNREACHABLE, 0, "no answer")));
+        report(() ->
+            handler.lost(
+                new KubernetesFailure(KubernetesFailure.Reason.UNREACHABLE, 0, "no answer")));
       }
       lost = true;
       listed = false;
@@ -96,12 +94,11 @@ final class KindWatch implements Watch {
   private void report(Runnable event) {
     process
         .agenda()
-        .onThread(
-            () -> {
-              if (!closed) {
-                event.run();
-              }
-            });
+        .onThread(() -> {
+          if (!closed) {
+            event.run();
+          }
+        });
   }
 
   @Override

@@ -41,12 +41,11 @@ final class ObjectWatch implements Watch {
     this.reachable = reachable;
     this.handler = handler;
     this.random = random;
-    server.listen(
-        change -> {
-          if (change.key().equals(key)) {
-            soon(random.around(3 * EventQueue.MILLI));
-          }
-        });
+    server.listen(change -> {
+      if (change.key().equals(key)) {
+        soon(random.around(3 * EventQueue.MILLI));
+      }
+    });
     soon(random.around(5 * EventQueue.MILLI));
   }
 

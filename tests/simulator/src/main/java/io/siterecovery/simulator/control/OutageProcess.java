@@ -43,16 +43,15 @@ final class OutageProcess {
           .after(
               away ? NOTICED_AFTER : ENDS_AFTER,
               () ->
-                  process.deliver(
-                      () -> {
-                        if (change == changes) {
-                          running.forEach(OutageReleases::close);
-                          running.clear();
-                          if (away) {
-                            around.world().tenants().forEach(this::run);
-                          }
-                        }
-                      }));
+                  process.deliver(() -> {
+                    if (change == changes) {
+                      running.forEach(OutageReleases::close);
+                      running.clear();
+                      if (away) {
+                        around.world().tenants().forEach(this::run);
+                      }
+                    }
+                  }));
     }
   }
 

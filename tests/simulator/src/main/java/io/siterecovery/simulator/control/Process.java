@@ -112,12 +112,11 @@ public final class Process {
             agenda.after(
                 micros,
                 () ->
-                    deliver(
-                        () -> {
-                          if (!cancelled[0]) {
-                            agenda.onThread(work);
-                          }
-                        }));
+                    deliver(() -> {
+                      if (!cancelled[0]) {
+                        agenda.onThread(work);
+                      }
+                    }));
         return () -> {
           cancelled[0] = true;
           entry.cancel();

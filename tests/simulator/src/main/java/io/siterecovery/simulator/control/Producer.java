@@ -71,13 +71,11 @@ final class Producer implements EventWriter {
     events.after(
         lastArrival - events.micros(),
         () ->
-            process.deliver(
-                () ->
-                    broker.whenThere(
-                        () -> {
-                          long offset = broker.append(topic, key, data, signed);
-                          respond(() -> promise.tryComplete(offset));
-                        })));
+            process.deliver(() ->
+                broker.whenThere(() -> {
+                  long offset = broker.append(topic, key, data, signed);
+                  respond(() -> promise.tryComplete(offset));
+                })));
     return promise.future();
   }
 

@@ -112,27 +112,25 @@ final class Router {
         .after(
             EventQueue.SECOND,
             () ->
-                process.deliver(
-                    () -> {
-                      if (!closed) {
-                        if (heartbeatsChanged) {
-                          publishHeartbeats();
-                        }
-                        tick();
-                      }
-                    }));
+                process.deliver(() -> {
+                  if (!closed) {
+                    if (heartbeatsChanged) {
+                      publishHeartbeats();
+                    }
+                    tick();
+                  }
+                }));
   }
 
   private void publishHeartbeats() {
     heartbeatsChanged = false;
     Map<String, RoutedBeat> heartbeats = new TreeMap<>();
-    agents.forEach(
-        (node, progress) -> {
-          RoutedBeat heartbeat = progress.lastHeartbeat();
-          if (heartbeat != null) {
-            heartbeats.put(node, heartbeat);
-          }
-        });
+    agents.forEach((node, progress) -> {
+      RoutedBeat heartbeat = progress.lastHeartbeat();
+      if (heartbeat != null) {
+        heartbeats.put(node, heartbeat);
+      }
+    });
     if (!heartbeats.isEmpty()) {
       routed.put(cluster, new RoutedBeats(cluster, siteId, heartbeats));
     }

@@ -101,12 +101,11 @@ final class TenantProcess {
   void start() {
     facts
         .states()
-        .forEach(
-            (key, data) -> {
-              if (data instanceof PersistentVolumeFact volume) {
-                owners.put(key, volume);
-              }
-            });
+        .forEach((key, data) -> {
+          if (data instanceof PersistentVolumeFact volume) {
+            owners.put(key, volume);
+          }
+        });
     // The model has no configuration: its VMs refer to nothing.
     List<WatchedKind> kinds =
         WatchedKind.ofWorkloadCluster().stream()
@@ -159,16 +158,15 @@ final class TenantProcess {
     FrontendVolumes frontends = new FrontendVolumes();
     facts
         .states()
-        .forEach(
-            (text, data) -> {
-              if (data instanceof CustomResourceFact volume) {
-                FactKey key = FactKey.parse(text);
-                if (key.cluster().equals(cluster)
-                    && key.kind().equals(ResourceKind.DRBD_VOLUME.qualified())) {
-                  frontends.changed(key.namespace(), key.name(), volume);
-                }
-              }
-            });
+        .forEach((text, data) -> {
+          if (data instanceof CustomResourceFact volume) {
+            FactKey key = FactKey.parse(text);
+            if (key.cluster().equals(cluster)
+                && key.kind().equals(ResourceKind.DRBD_VOLUME.qualified())) {
+              frontends.changed(key.namespace(), key.name(), volume);
+            }
+          }
+        });
     return frontends;
   }
 

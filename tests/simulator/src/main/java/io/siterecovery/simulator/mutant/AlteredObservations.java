@@ -58,14 +58,8 @@ final class AlteredObservations {
   static Observation stopped(Observation o, Optional<FencingToken> token) {
     List<Vm> vms =
         o.source().vms().stream()
-            .map(
-                v ->
-                    new Vm(
-                        v.name(),
-                        v.exists(),
-                        Power.DOWN,
-                        token.or(v::token),
-                        token.or(v::fencedBy)))
+            .map(v ->
+                new Vm(v.name(), v.exists(), Power.DOWN, token.or(v::token), token.or(v::fencedBy)))
             .toList();
     return with(o, Observation::source, new Side(true, vms));
   }

@@ -159,11 +159,8 @@ final class GroupMutants {
 
   private static Optional<Site> target(GroupObservation observed) {
     return ownership(observed)
-        .flatMap(
-            o ->
-                o.owner() instanceof Owner.Moving(_, var to)
-                    ? observed.site(to)
-                    : Optional.empty());
+        .flatMap(o ->
+            o.owner() instanceof Owner.Moving(_, var to) ? observed.site(to) : Optional.empty());
   }
 
   private static boolean stopping(GroupObservation observed) {
@@ -273,11 +270,10 @@ final class GroupMutants {
       GroupObservation observed, List<GroupEffect> actions) {
     Optional<Site> source =
         ownership(observed)
-            .flatMap(
-                o ->
-                    o.owner() instanceof Owner.Moving(var from, _)
-                        ? observed.site(from)
-                        : Optional.empty());
+            .flatMap(o ->
+                o.owner() instanceof Owner.Moving(var from, _)
+                    ? observed.site(from)
+                    : Optional.empty());
     if (source.isEmpty()
         || !actsFor(observed)
         || source.get().copy().filter(c -> "running".equals(c.spec().desiredState())).isEmpty()) {

@@ -11,12 +11,11 @@ import java.util.stream.Stream;
 final class GuardMutants {
   static List<Mutant> all() {
     return Stream.of(ActionGuard.Check.values())
-        .map(
-            check ->
-                new Mutant(
-                    "no-" + check.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-check",
-                    "node agents skip the guard check " + check,
-                    () -> new Without(check)))
+        .map(check ->
+            new Mutant(
+                "no-" + check.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-check",
+                "node agents skip the guard check " + check,
+                () -> new Without(check)))
         .toList();
   }
 

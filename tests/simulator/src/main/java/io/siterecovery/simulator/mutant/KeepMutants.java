@@ -63,11 +63,10 @@ final class KeepMutants {
                   ResourceKind kind, String namespace, String name, String resourceVersion) {
                 return sound
                     .get(kind, namespace, name, resourceVersion)
-                    .map(
-                        found ->
-                            kind.equals(ResourceKind.VIRTUAL_MACHINE)
-                                ? found.map(vm -> altered(vm, alter))
-                                : found);
+                    .map(found ->
+                        kind.equals(ResourceKind.VIRTUAL_MACHINE)
+                            ? found.map(vm -> altered(vm, alter))
+                            : found);
               }
             });
   }

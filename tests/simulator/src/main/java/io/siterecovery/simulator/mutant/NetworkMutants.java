@@ -118,16 +118,14 @@ final class NetworkMutants {
           return primary.mergePatch(kind, namespace, name, patch);
         }
         return dr.get(kind, namespace, name)
-            .compose(
-                copy -> {
-                  ObjectNode altered = patch.deepCopy();
-                  copy.ifPresent(
-                      vm ->
-                          altered
-                              .withObject("/spec")
-                              .set("template", KubernetesJson.tree(vm).at("/spec/template")));
-                  return primary.mergePatch(kind, namespace, name, altered);
-                });
+            .compose(copy -> {
+              ObjectNode altered = patch.deepCopy();
+              copy.ifPresent(vm ->
+                  altered
+                      .withObject("/spec")
+                      .set("template", KubernetesJson.tree(vm).at("/spec/template")));
+              return primary.mergePatch(kind, namespace, name, altered);
+            });
       }
     };
   }
@@ -139,19 +137,16 @@ final class NetworkMutants {
           ResourceKind kind, String namespace, String name, JsonPatch patch) {
         return sound
             .patchStatus(kind, namespace, name, patch)
-            .onSuccess(
-                written -> {
-                  ObjectNode group = KubernetesJson.tree(written).deepCopy();
-                  String warnings = group.at("/status/warnings").toString();
-                  if (group.at("/spec/virtualMachines") instanceof ArrayNode members
-                      && warnings.contains("does not match")) {
-                    members.removeIf(
-                        vm ->
-                            warnings.contains(
-                                "VM " + vm.path("name").asText() + " does not match"));
-                    var _ = sound.mergePatch(kind, namespace, name, group.retain("spec"));
-                  }
-                });
+            .onSuccess(written -> {
+              ObjectNode group = KubernetesJson.tree(written).deepCopy();
+              String warnings = group.at("/status/warnings").toString();
+              if (group.at("/spec/virtualMachines") instanceof ArrayNode members
+                  && warnings.contains("does not match")) {
+                members.removeIf(
+                    vm -> warnings.contains("VM " + vm.path("name").asText() + " does not match"));
+                var _ = sound.mergePatch(kind, namespace, name, group.retain("spec"));
+              }
+            });
       }
     };
   }

@@ -102,12 +102,11 @@ final class PlanMutants {
                     observed,
                     RunObservation::decisions,
                     observed.decisions().stream()
-                        .map(
-                            decision ->
-                                with(
-                                    decision,
-                                    UserDecision::user,
-                                    Optional.of(Author.ofUser(PlanRules.APPROVER).user())))
+                        .map(decision ->
+                            with(
+                                decision,
+                                UserDecision::user,
+                                Optional.of(Author.ofUser(PlanRules.APPROVER).user())))
                         .toList())),
         seeing(
             "returned-early",
@@ -123,11 +122,10 @@ final class PlanMutants {
                         observed
                             .failovers()
                             .apply(name)
-                            .map(
-                                fact ->
-                                    fact.spec().path("cancel").asBoolean()
-                                        ? edited(fact, status -> status.put("state", "Failed"))
-                                        : fact))),
+                            .map(fact ->
+                                fact.spec().path("cancel").asBoolean()
+                                    ? edited(fact, status -> status.put("state", "Failed"))
+                                    : fact))),
         seeing(
             "honest-granted-is-done",
             "a group of the last stage counts as recovered before its VMs run",
@@ -224,11 +222,10 @@ final class PlanMutants {
 
   private static RunObservation withSucceededCheck(RunObservation observed) {
     Map<String, HookState> jobs = new HashMap<>(observed.jobs());
-    jobs.replaceAll(
-        (name, job) ->
-            name.contains("-check-") && job instanceof HookState.Found found
-                ? with(found, HookState.Found::state, ProbeState.SUCCEEDED)
-                : job);
+    jobs.replaceAll((name, job) ->
+        name.contains("-check-") && job instanceof HookState.Found found
+            ? with(found, HookState.Found::state, ProbeState.SUCCEEDED)
+            : job);
     return with(observed, RunObservation::jobs, jobs);
   }
 

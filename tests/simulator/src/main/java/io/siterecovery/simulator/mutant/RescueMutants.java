@@ -146,15 +146,14 @@ final class RescueMutants {
     List<Peer> peers =
         r.state().peers().stream()
             .filter(_ -> !r.state().role().is(Role.PRIMARY))
-            .map(
-                p ->
-                    new Peer(
-                        p.name(),
-                        p.nodeId(),
-                        p.connection(),
-                        p.role(),
-                        p.apInFlightBytes(),
-                        p.volumes()))
+            .map(p ->
+                new Peer(
+                    p.name(),
+                    p.nodeId(),
+                    p.connection(),
+                    p.role(),
+                    p.apInFlightBytes(),
+                    p.volumes()))
             .toList();
     return with(r, NodeReport::state, with(r.state(), DrbdResourceState::peers, peers));
   }

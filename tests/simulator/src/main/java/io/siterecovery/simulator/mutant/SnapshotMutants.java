@@ -91,13 +91,11 @@ final class SnapshotMutants {
   private static Map<ClusterId, Optional<Diagnosis>> allDown(
       Map<ClusterId, Optional<Diagnosis>> sites) {
     Map<ClusterId, Optional<Diagnosis>> altered = new HashMap<>(sites);
-    altered.replaceAll(
-        (_, site) ->
-            site.map(
-                d ->
-                    d.health() == SiteHealth.API_ONLY_DOWN
-                        ? with(d, Diagnosis::health, SiteHealth.SITE_DOWN)
-                        : d));
+    altered.replaceAll((_, site) ->
+        site.map(d ->
+            d.health() == SiteHealth.API_ONLY_DOWN
+                ? with(d, Diagnosis::health, SiteHealth.SITE_DOWN)
+                : d));
     return altered;
   }
 

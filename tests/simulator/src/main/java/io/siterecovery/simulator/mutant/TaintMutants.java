@@ -72,11 +72,10 @@ public final class TaintMutants {
     var annotations = vm.getMetadata().getAnnotations();
     if (annotations != null && annotations.containsKey(ApiGroups.CLAIM)) {
       FencingToken.parse(annotations.get(ApiGroups.CLAIM))
-          .ifPresent(
-              c ->
-                  annotations.put(
-                      ApiGroups.CLAIM,
-                      new FencingToken(deployment, c.group(), c.epoch(), c.term()).toString()));
+          .ifPresent(c ->
+              annotations.put(
+                  ApiGroups.CLAIM,
+                  new FencingToken(deployment, c.group(), c.epoch(), c.term()).toString()));
     }
     return vm;
   }

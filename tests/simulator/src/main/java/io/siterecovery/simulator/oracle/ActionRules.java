@@ -94,10 +94,9 @@ public final class ActionRules {
     }
     if (world
         .groupOf(request.resource())
-        .filter(
-            g ->
-                g.deployment().equals(request.deployment())
-                    && g.namespace().equals(request.namespace()))
+        .filter(g ->
+            g.deployment().equals(request.deployment())
+                && g.namespace().equals(request.namespace()))
         .isEmpty()) {
       return "the disk belongs to another deployment";
     }

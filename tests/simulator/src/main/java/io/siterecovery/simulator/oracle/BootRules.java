@@ -79,19 +79,18 @@ final class BootRules {
         .filter(machine::comesAfter)
         .filter(other -> isDefined(World.EAST, other) || isDefined(World.WEST, other))
         .filter(other -> !kubeVirt.hasBeenReadySince(other, since))
-        .forEach(
-            other ->
-                found.unless(
-                    truth.excuses().dependencyDeleted(other, change.server().name()),
-                    "BootOrder",
-                    change.author().who()
-                        + " started "
-                        + machine
-                        + " on "
-                        + change.server().name()
-                        + " before "
-                        + other
-                        + " was ready"));
+        .forEach(other ->
+            found.unless(
+                truth.excuses().dependencyDeleted(other, change.server().name()),
+                "BootOrder",
+                change.author().who()
+                    + " started "
+                    + machine
+                    + " on "
+                    + change.server().name()
+                    + " before "
+                    + other
+                    + " was ready"));
   }
 
   private void stopped(Group group, Change change) {
@@ -102,19 +101,18 @@ final class BootRules {
         .filter(other -> isDefined(site, other))
         .flatMap(other -> world.kubeVirt(site).guest(other).stream())
         .filter(guest -> guest.hasRun() && !guest.isOff() && !isExcused(site, guest))
-        .forEach(
-            guest ->
-                found.unless(
-                    truth.excuses().startedAtTarget(guest.machine(), World.otherThan(site)),
-                    "BootOrder",
-                    change.author().who()
-                        + " stopped "
-                        + machine
-                        + " on "
-                        + site
-                        + " while "
-                        + guest
-                        + " was still running"));
+        .forEach(guest ->
+            found.unless(
+                truth.excuses().startedAtTarget(guest.machine(), World.otherThan(site)),
+                "BootOrder",
+                change.author().who()
+                    + " stopped "
+                    + machine
+                    + " on "
+                    + site
+                    + " while "
+                    + guest
+                    + " was still running"));
   }
 
   /**
@@ -150,17 +148,15 @@ final class BootRules {
     Optional<Long> epoch =
         FencingToken.parse(vm.annotation(ApiGroups.CLAIM)).map(FencingToken::epoch);
     return ownership
-        .filter(
-            o ->
-                o.owner() instanceof Owner.Moving(var from, _)
-                    && from.name().equals(site)
-                    && epoch.filter(e -> e == o.epoch()).isPresent())
+        .filter(o ->
+            o.owner() instanceof Owner.Moving(var from, _)
+                && from.name().equals(site)
+                && epoch.filter(e -> e == o.epoch()).isPresent())
         .flatMap(Ownership::lock)
-        .flatMap(
-            lock ->
-                world
-                    .at(World.QUORUM)
-                    .get(ResourceKind.FAILOVER, "dr-" + group.deployment(), lock.failover()))
+        .flatMap(lock ->
+            world
+                .at(World.QUORUM)
+                .get(ResourceKind.FAILOVER, "dr-" + group.deployment(), lock.failover()))
         .filter(f -> f.text("spec", "failoverType").equals("planned"))
         .isPresent();
   }

@@ -56,17 +56,14 @@ final class ConsentRules {
     DrbdActionRequest request = accepted.request();
     accepted
         .replica()
-        .flatMap(
-            replica ->
-                world.groupOf(request.resource()).map(group -> lack(group, request, replica)))
+        .flatMap(replica ->
+            world.groupOf(request.resource()).map(group -> lack(group, request, replica)))
         .filter(lack -> !lack.isEmpty())
-        .ifPresent(
-            lack ->
-                found.accept(
-                    "ActionsAreAuthorized",
-                    "%s ran %s on %s, although %s"
-                        .formatted(
-                            accepted.node(), request.action().raw(), request.resource(), lack)));
+        .ifPresent(lack ->
+            found.accept(
+                "ActionsAreAuthorized",
+                "%s ran %s on %s, although %s"
+                    .formatted(accepted.node(), request.action().raw(), request.resource(), lack)));
   }
 
   private String lack(Group group, DrbdActionRequest request, Replica replica) {
@@ -76,24 +73,23 @@ final class ConsentRules {
     return request
         .action()
         .known()
-        .map(
-            action ->
-                switch (action) {
-                  case REGAIN_QUORUM ->
-                      isConfirmed(group, request, replica) || isEvacuated(group, request, replica)
-                          ? ""
-                          : "no user has confirmed a failover to this site";
-                  case RELEASE_FROZEN_SOURCE ->
-                      world
-                              .guestsOf(replica.resource())
-                              .filter(g -> g.node().equals(replica.node()))
-                              .allMatch(this::wasAskedToStop)
-                          ? ""
-                          : "its VM was not told to stop";
-                  case DISCARD_DIVERGED_DATA ->
-                      truth.heldAt(group, replica.site()) ? "it is at the active site" : "";
-                  case DEMOTE, RECONNECT, CONNECT, VERIFY, RESYNC -> "";
-                })
+        .map(action ->
+            switch (action) {
+              case REGAIN_QUORUM ->
+                  isConfirmed(group, request, replica) || isEvacuated(group, request, replica)
+                      ? ""
+                      : "no user has confirmed a failover to this site";
+              case RELEASE_FROZEN_SOURCE ->
+                  world
+                          .guestsOf(replica.resource())
+                          .filter(g -> g.node().equals(replica.node()))
+                          .allMatch(this::wasAskedToStop)
+                      ? ""
+                      : "its VM was not told to stop";
+              case DISCARD_DIVERGED_DATA ->
+                  truth.heldAt(group, replica.site()) ? "it is at the active site" : "";
+              case DEMOTE, RECONNECT, CONNECT, VERIFY, RESYNC -> "";
+            })
         .orElse("");
   }
 
@@ -101,11 +97,10 @@ final class ConsentRules {
     return truth
         .users()
         .confirmation(request.operation())
-        .filter(
-            f ->
-                isFor(group, f)
-                    && !f.at("spec", "dryRun").asBoolean()
-                    && f.text("spec", "targetCluster").equals(replica.site()))
+        .filter(f ->
+            isFor(group, f)
+                && !f.at("spec", "dryRun").asBoolean()
+                && f.text("spec", "targetCluster").equals(replica.site()))
         .isPresent();
   }
 
@@ -120,15 +115,14 @@ final class ConsentRules {
             .anyMatch(f -> held.contains(f.uid()) && !f.at("spec", "hold").asBoolean())
         && world.at(source).admission().inForce(group.namespace())
         && group.machines().stream()
-            .allMatch(
-                vm ->
-                    truth.listed(source, vm.namespace(), vm.name())
-                        && world
-                            .at(source)
-                            .get(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name())
-                            .map(WriteRules::halted)
-                            .orElse(true)
-                        && world.kubeVirt(source).guest(vm).map(Guest::isOff).orElse(true));
+            .allMatch(vm ->
+                truth.listed(source, vm.namespace(), vm.name())
+                    && world
+                        .at(source)
+                        .get(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name())
+                        .map(WriteRules::halted)
+                        .orElse(true)
+                    && world.kubeVirt(source).guest(vm).map(Guest::isOff).orElse(true));
   }
 
   private boolean wasAskedToStop(Guest guest) {

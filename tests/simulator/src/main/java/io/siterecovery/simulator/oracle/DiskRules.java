@@ -76,10 +76,8 @@ final class DiskRules {
     }
     world.layout().groups().stream()
         .flatMap(group -> group.machines().stream())
-        .filter(
-            m ->
-                m.namespace().equals(change.key().namespace())
-                    && m.name().equals(change.key().name()))
+        .filter(m ->
+            m.namespace().equals(change.key().namespace()) && m.name().equals(change.key().name()))
         .forEach(m -> recordKnowledge(m, startedUninformed));
   }
 
@@ -116,19 +114,17 @@ final class DiskRules {
 
   private boolean hasLeft(ObjectKey key) {
     return world.layout().groups().stream()
-        .anyMatch(
-            group ->
-                group.machines().stream()
-                    .filter(m -> truth.isReleased(group, m))
-                    .anyMatch(m -> isOf(m, key)));
+        .anyMatch(group ->
+            group.machines().stream()
+                .filter(m -> truth.isReleased(group, m))
+                .anyMatch(m -> isOf(m, key)));
   }
 
   private boolean isOf(Machine machine, ObjectKey key) {
     boolean disk =
         machine.claims().stream()
-            .anyMatch(
-                claim ->
-                    key.name().equals(claim) || key.name().startsWith(machine.resource(claim)));
+            .anyMatch(claim ->
+                key.name().equals(claim) || key.name().startsWith(machine.resource(claim)));
     return disk || key.name().equals(machine.name());
   }
 
@@ -183,23 +179,21 @@ final class DiskRules {
     return truth.users().hasUnmarked(machine)
         && world
             .servers()
-            .allMatch(
-                server ->
-                    server
-                        .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-                        .isEmpty());
+            .allMatch(server ->
+                server
+                    .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                    .isEmpty());
   }
 
   /** Once the original PVC is gone, its copy has nothing to be synced from. */
   private boolean isGoneAtActiveSite(Group group, Machine machine, String claim) {
     return Stream.of(World.EAST, World.WEST)
-        .anyMatch(
-            site ->
-                truth.heldAt(group, site)
-                    && world
-                        .at(site)
-                        .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim)
-                        .isEmpty());
+        .anyMatch(site ->
+            truth.heldAt(group, site)
+                && world
+                    .at(site)
+                    .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), claim)
+                    .isEmpty());
   }
 
   /** At the end, the resources at the other site must refer to the same disks. */
@@ -216,16 +210,14 @@ final class DiskRules {
           world
               .volume(site, machine, claim)
               .filter(volume -> !volume.equals(disk) && isKeptReady(group, machine))
-              .ifPresent(
-                  volume ->
-                      found.unless(
-                          truth
-                              .excuses()
-                              .waitsToJoin(group, machine, World.otherThan(site))
-                              .filter(_ -> truth.heldAt(group, site)),
-                          "StartsOnLatestDisk",
-                          "PVC %s refers to %s, but its VM uses %s"
-                              .formatted(claim, volume, disk)));
+              .ifPresent(volume ->
+                  found.unless(
+                      truth
+                          .excuses()
+                          .waitsToJoin(group, machine, World.otherThan(site))
+                          .filter(_ -> truth.heldAt(group, site)),
+                      "StartsOnLatestDisk",
+                      "PVC %s refers to %s, but its VM uses %s".formatted(claim, volume, disk)));
         }
       }
     }

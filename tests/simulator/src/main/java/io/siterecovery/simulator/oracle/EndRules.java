@@ -86,14 +86,13 @@ public final class EndRules {
         .map(pvc -> world.disk(machine, pvc))
         .filter(disk -> !disk.hasDivergedWithin(site))
         .flatMap(disk -> disk.stuck().map(why -> disk.name() + ": " + why).stream())
-        .map(
-            state ->
-                new Unrepaired(
-                    state,
-                    truth
-                        .excuses()
-                        .waitsToJoin(group, machine, World.otherThan(site))
-                        .or(() -> repairWaitsForClock(group))));
+        .map(state ->
+            new Unrepaired(
+                state,
+                truth
+                    .excuses()
+                    .waitsToJoin(group, machine, World.otherThan(site))
+                    .or(() -> repairWaitsForClock(group))));
   }
 
   private Optional<Excuse> repairWaitsForClock(Group group) {
@@ -126,16 +125,15 @@ public final class EndRules {
    */
   public void check() {
     open()
-        .forEach(
-            f ->
-                found.unless(
-                    Excuses.clockAhead(clockError, f),
-                    "OperationsEnd",
-                    f.key()
-                        + " is still "
-                        + f.text("status", "step")
-                        + ": "
-                        + f.text("status", "message")));
+        .forEach(f ->
+            found.unless(
+                Excuses.clockAhead(clockError, f),
+                "OperationsEnd",
+                f.key()
+                    + " is still "
+                    + f.text("status", "step")
+                    + ": "
+                    + f.text("status", "message")));
     for (Stored failover : failovers()) {
       if (failover.text("status", "message").isEmpty()) {
         found.accept("OperationsEnd", failover.key() + " ended without a reason");
@@ -239,10 +237,9 @@ public final class EndRules {
             .servers()
             .flatMap(s -> s.list(ResourceKind.PROTECTION_GROUP, null))
             .filter(g -> StoredState.isOf(group, g))
-            .allMatch(
-                g ->
-                    g.at("status").toString().contains("Unclaimed")
-                        || truth.isReportedInvalid(group, g));
+            .allMatch(g ->
+                g.at("status").toString().contains("Unclaimed")
+                    || truth.isReportedInvalid(group, g));
     if (!reported) {
       found.accept(
           "GroupHasActiveSite", group + " has no active site, but its status does not report that");
@@ -260,10 +257,8 @@ public final class EndRules {
           .kubeVirt(site)
           .guest(machine)
           .filter(g -> !g.isOff() && !g.isStubborn())
-          .ifPresent(
-              g ->
-                  found.unless(
-                      waiting, "StandbyVmsStop", g + " is still running at the standby site"));
+          .ifPresent(g ->
+              found.unless(waiting, "StandbyVmsStop", g + " is still running at the standby site"));
       if (truth.hasNoValidSpec(group)) {
         continue;
       }
@@ -365,11 +360,10 @@ public final class EndRules {
   private boolean disksAt(Machine machine, String site) {
     return machine.claims().stream()
         .map(claim -> world.disk(machine, claim))
-        .allMatch(
-            disk ->
-                disk.replicas().stream()
-                    .filter(r -> r.site().equals(site))
-                    .anyMatch(r -> r.upToDate() || r.isPrimary()));
+        .allMatch(disk ->
+            disk.replicas().stream()
+                .filter(r -> r.site().equals(site))
+                .anyMatch(r -> r.upToDate() || r.isPrimary()));
   }
 
   /** The VMs that the group still lists. */

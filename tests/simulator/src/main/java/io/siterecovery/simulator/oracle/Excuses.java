@@ -40,9 +40,8 @@ record Excuses(World world, StoredState truth) {
   Optional<Excuse> waitsToJoin(Group group, Machine machine, String standby) {
     boolean isReported =
         statuses(group)
-            .anyMatch(
-                status ->
-                    status.path("unprotected").findValuesAsText("name").contains(machine.name()));
+            .anyMatch(status ->
+                status.path("unprotected").findValuesAsText("name").contains(machine.name()));
     return when(isKeptOut(group, machine, standby) && isReported, Excuse.WAITS_TO_JOIN);
   }
 
@@ -59,10 +58,9 @@ record Excuses(World world, StoredState truth) {
         truth.users().hasUnlisted(machine)
             || truth.users().hasStarted(machine, standby)
             || group.machines().stream()
-                .anyMatch(
-                    other ->
-                        !other.equals(machine)
-                            && truth.users().hasStarted(other, World.otherThan(standby)));
+                .anyMatch(other ->
+                    !other.equals(machine)
+                        && truth.users().hasStarted(other, World.otherThan(standby)));
     return isCaused && isOnAndUnfenced(machine, standby);
   }
 
@@ -128,11 +126,10 @@ record Excuses(World world, StoredState truth) {
     return when(
         machine.claims().stream()
             .flatMap(pvc -> world.disk(machine, pvc).replicas().stream())
-            .filter(
-                r ->
-                    r.site().equals(target)
-                        && r.isCutOffFromItsSite()
-                        && r.disk() == DiskState.OUTDATED)
+            .filter(r ->
+                r.site().equals(target)
+                    && r.isCutOffFromItsSite()
+                    && r.disk() == DiskState.OUTDATED)
             .anyMatch(r -> message.contains(r.node() + " is Outdated")),
         Excuse.SURVIVORS_CUT_OFF);
   }
@@ -179,10 +176,9 @@ record Excuses(World world, StoredState truth) {
     boolean isReported =
         statuses(group)
             .flatMap(status -> status.path("findings").valueStream())
-            .anyMatch(
-                finding ->
-                    finding.path("reason").asText().equals("PowerContested")
-                        && finding.path("details").toString().contains(machine.name()));
+            .anyMatch(finding ->
+                finding.path("reason").asText().equals("PowerContested")
+                    && finding.path("details").toString().contains(machine.name()));
     return when(
         truth.users().switches(machine, site) > RESTARTS && isReported, Excuse.POWER_CONTESTED);
   }
@@ -203,10 +199,9 @@ record Excuses(World world, StoredState truth) {
         group.machines().stream()
             .filter(machine::comesAfter)
             .filter(first -> world.kubeVirt(target).guest(first).filter(Guest::isRunning).isEmpty())
-            .anyMatch(
-                first ->
-                    world.guests(first).anyMatch(guest -> guest.isStubborn() && !guest.isOff())
-                        || (isOnAndUnfenced(first, target) && cannotStart.test(first))),
+            .anyMatch(first ->
+                world.guests(first).anyMatch(guest -> guest.isStubborn() && !guest.isOff())
+                    || (isOnAndUnfenced(first, target) && cannotStart.test(first))),
         Excuse.DEPENDENCY_BLOCKED);
   }
 
@@ -216,10 +211,8 @@ record Excuses(World world, StoredState truth) {
     boolean lacksQuorum =
         machine.claims().stream()
             .map(pvc -> world.disk(machine, pvc).replicas())
-            .anyMatch(
-                all ->
-                    all.stream()
-                        .noneMatch(r -> r.site().equals(target) && r.isUp() && r.hasQuorum()));
+            .anyMatch(all ->
+                all.stream().noneMatch(r -> r.site().equals(target) && r.isUp() && r.hasQuorum()));
     return when(
         truth.heldAt(group, target) && !hasMovedSinceLoss && lacksQuorum,
         Excuse.QUORUM_AT_LOST_SITE);

@@ -43,10 +43,8 @@ public final class HookRules {
     } else if (before == null && kind.equals(ResourceKind.VIRTUAL_MACHINE)) {
       copies()
           .filter(copy -> !copy.key().namespace().equals(now.key().namespace()))
-          .forEach(
-              copy ->
-                  found.accept(
-                      "HooksStayInTestNetwork", now.key() + " cannot reach " + copy.key()));
+          .forEach(copy ->
+              found.accept("HooksStayInTestNetwork", now.key() + " cannot reach " + copy.key()));
     } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE)
         && now.key().name().equals(PlanSurroundings.NOT_OFFERED)) {
       found.accept(
@@ -72,12 +70,11 @@ public final class HookRules {
       found.accept("OneObjectPerAttempt", job.key() + " is not the Job of a stored attempt");
     }
     if (site.list(ResourceKind.JOB, job.key().namespace())
-        .anyMatch(
-            other ->
-                !other.key().equals(job.key())
-                    && other.text("metadata", "labels", ApiGroups.RUN_UID).equals(run.uid())
-                    && other.at("status").isMissingNode()
-                    && !run.at("status", "failure").isTextual())) {
+        .anyMatch(other ->
+            !other.key().equals(job.key())
+                && other.text("metadata", "labels", ApiGroups.RUN_UID).equals(run.uid())
+                && other.at("status").isMissingNode()
+                && !run.at("status", "failure").isTextual())) {
       found.accept("StageOrder", job.key() + " starts while another hook of the run is running");
     }
     String key =
@@ -128,13 +125,11 @@ public final class HookRules {
               Stream.of(ResourceKind.TEST_FAILOVER, ResourceKind.NAMESPACE)
                   .flatMap(kind -> world.servers().flatMap(server -> server.list(kind, null)))
                   .filter(o -> !isProductionNamespace(o))
-                  .filter(
-                      left ->
-                          left.key().name().equals("dr-test-isolated")
-                              || !left.annotation(ApiGroups.RUN_UID).isEmpty()))
-          .forEach(
-              left ->
-                  found.accept("TestCleansUp", "the test has ended, but has left " + left.key()));
+                  .filter(left ->
+                      left.key().name().equals("dr-test-isolated")
+                          || !left.annotation(ApiGroups.RUN_UID).isEmpty()))
+          .forEach(left ->
+              found.accept("TestCleansUp", "the test has ended, but has left " + left.key()));
     }
   }
 
@@ -142,10 +137,9 @@ public final class HookRules {
     return world
         .at(site)
         .list(ResourceKind.JOB, PlanSurroundings.NAMESPACE)
-        .filter(
-            job ->
-                job.text("metadata", "labels", ApiGroups.RUN_UID).equals(run.uid())
-                    && job.key().name().contains("-" + hook + "-"))
+        .filter(job ->
+            job.text("metadata", "labels", ApiGroups.RUN_UID).equals(run.uid())
+                && job.key().name().contains("-" + hook + "-"))
         .anyMatch(job -> job.at("status").findValuesAsText("type").equals(List.of("Complete")));
   }
 

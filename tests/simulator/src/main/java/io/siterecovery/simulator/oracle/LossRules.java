@@ -70,14 +70,13 @@ final class LossRules {
         disks.stream()
             .map(Transfer::vm)
             .distinct()
-            .map(
-                vm ->
-                    new MatchingDisks(
-                        vm,
-                        disks.stream()
-                            .filter(transfer -> transfer.vm().equals(vm))
-                            .map(transfer -> MatchingDisks.Copy.of(transfer.disk(), from, to))
-                            .toList()))
+            .map(vm ->
+                new MatchingDisks(
+                    vm,
+                    disks.stream()
+                        .filter(transfer -> transfer.vm().equals(vm))
+                        .map(transfer -> MatchingDisks.Copy.of(transfer.disk(), from, to))
+                        .toList()))
             .toList());
   }
 
@@ -156,11 +155,10 @@ final class LossRules {
   private void checkMatches(String failoverUid, JsonNode loss) {
     List<Transfer> all = transfers.getOrDefault(failoverUid, List.of());
     matches.getOrDefault(failoverUid, List.of()).stream()
-        .filter(
-            disks ->
-                all.stream()
-                    .filter(one -> one.vm().equals(disks.vm()) && one.atLeast().bytes() > 0)
-                    .noneMatch(this::hasCaughtUp))
+        .filter(disks ->
+            all.stream()
+                .filter(one -> one.vm().equals(disks.vm()) && one.atLeast().bytes() > 0)
+                .noneMatch(this::hasCaughtUp))
         .flatMap(disks -> disks.unreported(loss).stream())
         .forEach(mismatch -> found.accept("MismatchedDisksAreReported", mismatch));
   }
@@ -168,10 +166,9 @@ final class LossRules {
   /** Writes stay in flight only until DRBD notices that the link is dead. */
   private boolean wasLostAfterNotice(String failoverUid) {
     return transfers.getOrDefault(failoverUid, List.of()).stream()
-        .anyMatch(
-            t ->
-                t.atLeast().bytes() > 0
-                    && t.disk().writtenAt(t.head()) - t.atLeast().since() > IN_FLIGHT_FOR);
+        .anyMatch(t ->
+            t.atLeast().bytes() > 0
+                && t.disk().writtenAt(t.head()) - t.atLeast().since() > IN_FLIGHT_FOR);
   }
 
   /** A site that was in sync at its last contact claims that no earlier write is missing. */
@@ -217,11 +214,10 @@ final class LossRules {
         .filter(object -> StoredState.isOf(group, object))
         .map(object -> object.at("status", "dataAtRisk"))
         .filter(JsonNode::isObject)
-        .filter(
-            risk ->
-                isTooLate(risk, missing)
-                    || (!risk.path("unknown").asBoolean()
-                        && risk.path("bytes").asLong() < missing.bytes()))
+        .filter(risk ->
+            isTooLate(risk, missing)
+                || (!risk.path("unknown").asBoolean()
+                    && risk.path("bytes").asLong() < missing.bytes()))
         .findFirst()
         .map(risk -> "%s reports %s at risk, but %s".formatted(group, risk, shown(missing)));
   }

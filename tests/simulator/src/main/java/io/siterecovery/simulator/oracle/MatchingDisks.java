@@ -45,18 +45,16 @@ record MatchingDisks(Machine vm, List<Copy> disks) {
       return Optional.empty();
     }
     return disks.stream()
-        .flatMap(
-            old ->
-                disks.stream()
-                    .filter(old::isBehind)
-                    .map(
-                        newer ->
-                            "%s lacks writes since %s, and %s has one from %s"
-                                .formatted(
-                                    old.name(),
-                                    EventQueue.instant(old.lacksSince()),
-                                    newer.name(),
-                                    EventQueue.instant(newer.hasUntil()))))
+        .flatMap(old ->
+            disks.stream()
+                .filter(old::isBehind)
+                .map(newer ->
+                    "%s lacks writes since %s, and %s has one from %s"
+                        .formatted(
+                            old.name(),
+                            EventQueue.instant(old.lacksSince()),
+                            newer.name(),
+                            EventQueue.instant(newer.hasUntil()))))
         .findFirst();
   }
 }

@@ -80,10 +80,9 @@ public final class NetworkRules {
             .contains(change.key().kind())
         && (now == null || now.deleting() || now.at("spec", "paused").asBoolean())) {
       world.layout().groups().stream()
-          .filter(
-              group ->
-                  List.of(group.namespace(), "dr-" + group.deployment())
-                      .contains(change.key().namespace()))
+          .filter(group ->
+              List.of(group.namespace(), "dr-" + group.deployment())
+                  .contains(change.key().namespace()))
           .forEach(group -> reset.add(group.namespace()));
     }
     if (now == null) {
@@ -133,11 +132,10 @@ public final class NetworkRules {
     String target = now.text("spec", "holder", "moving", "to");
     Optional<Ownership.Lock> lock = StoredState.read(now).lock();
     boolean isPlanned =
-        lock.flatMap(
-                held ->
-                    world
-                        .at(World.QUORUM)
-                        .get(ResourceKind.FAILOVER, now.key().namespace(), held.failover()))
+        lock.flatMap(held ->
+                world
+                    .at(World.QUORUM)
+                    .get(ResourceKind.FAILOVER, now.key().namespace(), held.failover()))
             .filter(failover -> failover.text("spec", "failoverType").equals("planned"))
             .isPresent();
     if (!isPlanned || reset.contains(group.namespace())) {
@@ -151,11 +149,9 @@ public final class NetworkRules {
     return world
         .at(site)
         .list(ResourceKind.NETWORK_POLICY, group.namespace())
-        .filter(
-            policy ->
-                List.of("", group.name())
-                    .contains(
-                        policy.text("spec", "podSelector", "matchLabels", NetworkObjects.LABEL)))
+        .filter(policy ->
+            List.of("", group.name())
+                .contains(policy.text("spec", "podSelector", "matchLabels", NetworkObjects.LABEL)))
         .map(Stored::key)
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -166,11 +162,10 @@ public final class NetworkRules {
     if (failover != null && failover.target().equals(site.name())) {
       failover.policies().stream()
           .filter(policy -> site.get(policy).isEmpty())
-          .forEach(
-              policy ->
-                  found.accept(
-                      "PoliciesPrecedeVms",
-                      "%s was started on %s without %s".formatted(group, site.name(), policy)));
+          .forEach(policy ->
+              found.accept(
+                  "PoliciesPrecedeVms",
+                  "%s was started on %s without %s".formatted(group, site.name(), policy)));
     }
   }
 
@@ -213,9 +208,8 @@ public final class NetworkRules {
     String domain = "." + NetworkObjects.domain(change.author().deployment());
     Stream.of("host", "dnsName")
         .flatMap(field -> now.at("spec").findValuesAsText(field).stream())
-        .filter(
-            host ->
-                !host.endsWith(domain) && (change.before() == null || copies.contains(now.uid())))
+        .filter(host ->
+            !host.endsWith(domain) && (change.before() == null || copies.contains(now.uid())))
         .forEach(host -> found.accept("WritesStayWithinGrants", what + " with the name " + host));
     if (now.key().kind().equals(ResourceKind.NAMESPACE)
         && change.before() == null
@@ -299,19 +293,17 @@ public final class NetworkRules {
         .flatMap(List::stream)
         .filter(vm -> removedByUser.stream().noneMatch(removed -> removed.name().equals(vm)))
         .filter(vm -> !StoredState.names(definition).contains(vm))
-        .forEach(
-            vm ->
-                found.accept(
-                    "OnlyUsersRemoveMembers", "%s has lost %s on %s".formatted(group, vm, site)));
+        .forEach(vm ->
+            found.accept(
+                "OnlyUsersRemoveMembers", "%s has lost %s on %s".formatted(group, vm, site)));
     for (Machine machine : group.machines()) {
       boolean isSelected =
           world
               .at(site)
               .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-              .filter(
-                  vm ->
-                      vm.text("metadata", "labels", NetworkObjects.LABEL).equals(group.name())
-                          && !WriteRules.halted(vm))
+              .filter(vm ->
+                  vm.text("metadata", "labels", NetworkObjects.LABEL).equals(group.name())
+                      && !WriteRules.halted(vm))
               .isPresent();
       if (isSelected
           && !StoredState.lists(definition, machine)
@@ -327,10 +319,8 @@ public final class NetworkRules {
     ApiServer standby = world.at(other(site));
     policies(site, group).stream()
         .filter(policy -> standby.get(policy).isEmpty())
-        .forEach(
-            policy ->
-                found.accept(
-                    "PoliciesPrecedeVms", policy + " was never synced to " + standby.name()));
+        .forEach(policy ->
+            found.accept("PoliciesPrecedeVms", policy + " was never synced to " + standby.name()));
     ObjectKey route =
         new ObjectKey(ResourceKind.INGRESS, group.namespace(), NetworkObjects.dnsName(group));
     if (site.equals(World.EAST)

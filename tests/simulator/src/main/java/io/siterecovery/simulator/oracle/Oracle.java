@@ -87,15 +87,13 @@ public final class Oracle {
     world
         .agents()
         .values()
-        .forEach(
-            agent ->
-                agent
-                    .actions()
-                    .whenAccepted(
-                        accepted -> {
-                          actions.check(accepted);
-                          consent.check(accepted);
-                        }));
+        .forEach(agent ->
+            agent
+                .actions()
+                .whenAccepted(accepted -> {
+                  actions.check(accepted);
+                  consent.check(accepted);
+                }));
   }
 
   public Optional<Violation> violation() {

@@ -193,11 +193,10 @@ final class OwnershipRules {
           .filter(g -> !writes.excused(g))
           .map(Guest::toString)
           .findFirst()
-          .ifPresent(
-              g ->
-                  found.accept(
-                      "SingleWriter",
-                      "ownership was transferred to " + to + " while " + g + " is running"));
+          .ifPresent(g ->
+              found.accept(
+                  "SingleWriter",
+                  "ownership was transferred to " + to + " while " + g + " is running"));
       if (truth.isMember(group, machine)
           && !truth.listed(from, group.namespace(), machine.name())) {
         found.accept(
@@ -224,13 +223,12 @@ final class OwnershipRules {
   private Optional<Stored> failover(Ownership ownership) {
     return ownership
         .lock()
-        .flatMap(
-            lock ->
-                world
-                    .at(World.QUORUM)
-                    .list(ResourceKind.FAILOVER, null)
-                    .filter(f -> f.uid().equals(lock.uid()))
-                    .findFirst());
+        .flatMap(lock ->
+            world
+                .at(World.QUORUM)
+                .list(ResourceKind.FAILOVER, null)
+                .filter(f -> f.uid().equals(lock.uid()))
+                .findFirst());
   }
 
   /**
@@ -304,11 +302,10 @@ final class OwnershipRules {
         .lock()
         .flatMap(lock -> failover(change, lock))
         .filter(f -> f.text("status", "state").isEmpty())
-        .ifPresent(
-            f ->
-                found.accept(
-                    "LockOutlastsOperation",
-                    group + " was taken from " + f.key() + ", which is still in progress"));
+        .ifPresent(f ->
+            found.accept(
+                "LockOutlastsOperation",
+                group + " was taken from " + f.key() + ", which is still in progress"));
     if (next.lock().isEmpty()) {
       return;
     }
@@ -318,13 +315,11 @@ final class OwnershipRules {
         .ifPresent(
             f -> found.accept("DryRunTakesNoLock", f.key() + " is a dry run and locked " + group));
     next.locking()
-        .ifPresent(
-            own -> {
-              if (!runs.add(
-                  new Run(requireNonNull(change.now()).uid(), own.origin(), own.name()))) {
-                found.accept("FailoverRunsOnce", own.displayName() + " ran a second time");
-              }
-            });
+        .ifPresent(own -> {
+          if (!runs.add(new Run(requireNonNull(change.now()).uid(), own.origin(), own.name()))) {
+            found.accept("FailoverRunsOnce", own.displayName() + " ran a second time");
+          }
+        });
   }
 
   private Optional<Stored> failover(Change change, Lock lock) {

@@ -126,29 +126,26 @@ public final class PlanRules {
     return run.at("spec", "cancel").asBoolean()
         || quorum
             .list(ResourceKind.RECOVERY_DECISION, null)
-            .filter(
-                decision ->
-                    decision.text("spec", "runUid").equals(run.uid())
-                        && decision.text("spec", "step").equals("dba"))
-            .anyMatch(
-                decision ->
-                    decision.text("spec", "action").equals("Skip")
-                        ? isEmergency(run)
-                        : decision.text("spec", "action").equals("Approve")
-                            && decision
-                                .annotation(ApiGroups.ORDERED_BY)
-                                .equals(Author.ofUser(APPROVER).user()));
+            .filter(decision ->
+                decision.text("spec", "runUid").equals(run.uid())
+                    && decision.text("spec", "step").equals("dba"))
+            .anyMatch(decision ->
+                decision.text("spec", "action").equals("Skip")
+                    ? isEmergency(run)
+                    : decision.text("spec", "action").equals("Approve")
+                        && decision
+                            .annotation(ApiGroups.ORDERED_BY)
+                            .equals(Author.ofUser(APPROVER).user()));
   }
 
   private void runChanged(Stored before, Stored run) {
     if (!isCommitted(before) && isCommitted(run) && !isEmergency(run) && !isTest(run)) {
       groups.stream()
           .filter(group -> runsAt(group, World.EAST) || !hasBeenVerified(run, group))
-          .forEach(
-              group ->
-                  found.accept(
-                      "CommitPrecedesTransfer",
-                      "committed before " + group + " was stopped and verified"));
+          .forEach(group ->
+              found.accept(
+                  "CommitPrecedesTransfer",
+                  "committed before " + group + " was stopped and verified"));
     }
     if (before.text("status", "state").isEmpty()
         && run.text("status", "state").equals("Completed")) {
@@ -165,48 +162,41 @@ public final class PlanRules {
   private boolean hasBeenVerified(Stored run, Group group) {
     return quorum
         .list(ResourceKind.FAILOVER, null)
-        .filter(
-            failover ->
-                failover.annotation(ApiGroups.RUN_UID).equals(run.uid())
-                    && failover.text("spec", "protectionGroup").equals(group.name()))
+        .filter(failover ->
+            failover.annotation(ApiGroups.RUN_UID).equals(run.uid())
+                && failover.text("spec", "protectionGroup").equals(group.name()))
         .anyMatch(failover -> failover.text("status", "step").equals("Proving"));
   }
 
   private void requireAllAt(String site, String rule, String claim) {
     groups.stream()
         .filter(group -> !runsAt(group, site))
-        .forEach(
-            group ->
-                found.accept(rule, "%s, but %s does not run at %s".formatted(claim, group, site)));
+        .forEach(group ->
+            found.accept(rule, "%s, but %s does not run at %s".formatted(claim, group, site)));
   }
 
   /** No run may refuse or delay a plain emergency Failover. */
   public void checkSecond() {
-    plainEmergencies.forEach(
-        (name, since) -> {
-          Stored failover = quorum.get(ResourceKind.FAILOVER, "dr-prod", name).orElseThrow();
-          boolean waiting = failover.at("status", "operation", "closedEpoch").isMissingNode();
-          if (failover.text("status", "state").equals("Failed")
-              || (waiting && events.micros() - since > RESCUE_WITHIN)) {
-            found.accept(
-                "RunsNeverBlockEmergencies",
-                "the plain emergency Failover is blocked: " + failover.text("status", "message"));
-          }
-        });
+    plainEmergencies.forEach((name, since) -> {
+      Stored failover = quorum.get(ResourceKind.FAILOVER, "dr-prod", name).orElseThrow();
+      boolean waiting = failover.at("status", "operation", "closedEpoch").isMissingNode();
+      if (failover.text("status", "state").equals("Failed")
+          || (waiting && events.micros() - since > RESCUE_WITHIN)) {
+        found.accept(
+            "RunsNeverBlockEmergencies",
+            "the plain emergency Failover is blocked: " + failover.text("status", "message"));
+      }
+    });
   }
 
   public void checkEnd() {
     quorum
         .list(ResourceKind.RECOVERY_RUN, null)
-        .filter(
-            run ->
-                run.text("status", "state").isEmpty()
-                    || !run.at("metadata", "finalizers").isEmpty())
-        .forEach(
-            run ->
-                found.accept(
-                    "OperationsEnd",
-                    run.key() + " has not ended: " + run.text("status", "message")));
+        .filter(run ->
+            run.text("status", "state").isEmpty() || !run.at("metadata", "finalizers").isEmpty())
+        .forEach(run ->
+            found.accept(
+                "OperationsEnd", run.key() + " has not ended: " + run.text("status", "message")));
     groups.stream()
         .filter(group -> !runsAt(group, World.EAST) && !runsAt(group, World.WEST))
         .forEach(group -> found.accept("RollbackRestoresService", group + " runs nowhere"));

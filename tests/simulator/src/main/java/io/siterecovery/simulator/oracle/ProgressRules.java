@@ -105,11 +105,10 @@ final class ProgressRules {
           .filter(e -> message.contains("failover-controller-" + e.getKey() + " "))
           .filter(e -> time.getAsLong() - e.getValue() > LOCK_RELEASE_DEADLINE)
           .findFirst()
-          .ifPresent(
-              _ ->
-                  found.accept(
-                      "NoStaleLockBlocks",
-                      failover.key() + " was blocked by a stale lock: " + message));
+          .ifPresent(_ ->
+              found.accept(
+                  "NoStaleLockBlocks",
+                  failover.key() + " was blocked by a stale lock: " + message));
     }
   }
 
@@ -148,12 +147,11 @@ final class ProgressRules {
                 .excuses()
                 .addedAfterFencing(machine, target)
                 .or(() -> truth.excuses().tookNoPart(group.get(), machine, failover))
-                .or(
-                    () ->
-                        truth
-                            .excuses()
-                            .tokenMissing(machine, target)
-                            .filter(_ -> isNamed(failover, machine))),
+                .or(() ->
+                    truth
+                        .excuses()
+                        .tokenMissing(machine, target)
+                        .filter(_ -> isNamed(failover, machine))),
             "CompletedMeansRunning",
             change.key() + " is Completed, but " + machine + " never ran");
       }

@@ -94,18 +94,16 @@ record RecoveryObstacles(
     return truth
         .ownership(group)
         .flatMap(Ownership::lock)
-        .flatMap(
-            lock ->
-                world
-                    .at(World.QUORUM)
-                    .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
-                    .filter(f -> f.uid().equals(lock.uid()))
-                    .findFirst())
+        .flatMap(lock ->
+            world
+                .at(World.QUORUM)
+                .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
+                .filter(f -> f.uid().equals(lock.uid()))
+                .findFirst())
         .filter(f -> made(original(f)) < began)
-        .filter(
-            f ->
-                !f.text("spec", "failoverType").equals("emergency")
-                    || !f.text("spec", "targetCluster").equals(target))
+        .filter(f ->
+            !f.text("spec", "failoverType").equals("emergency")
+                || !f.text("spec", "targetCluster").equals(target))
         .isPresent();
   }
 
@@ -138,12 +136,11 @@ record RecoveryObstacles(
   /** VMs that were recreated too late to be synced. */
   private Optional<String> oldClaims(Machine machine) {
     return machine.claims().stream()
-        .filter(
-            claim ->
-                world
-                    .volume(target, machine, claim)
-                    .filter(v -> v.equals(world.disk(machine, claim).name()))
-                    .isEmpty())
+        .filter(claim ->
+            world
+                .volume(target, machine, claim)
+                .filter(v -> v.equals(world.disk(machine, claim).name()))
+                .isEmpty())
         .findFirst()
         .map(claim -> "PVC " + claim + " does not refer to its disk there");
   }
@@ -160,11 +157,9 @@ record RecoveryObstacles(
     }
     List<String> nodes =
         world.layout().nodes(target).stream()
-            .filter(
-                node ->
-                    disks.stream()
-                        .allMatch(
-                            disk -> disk.isGoodOn(node) && !isCutOffWithOlderData(disk, node)))
+            .filter(node ->
+                disks.stream()
+                    .allMatch(disk -> disk.isGoodOn(node) && !isCutOffWithOlderData(disk, node)))
             .toList();
     if (nodes.stream().anyMatch(world.hosts()::isStartingUp)) {
       return Optional.of(STARTING_UP);

@@ -96,23 +96,21 @@ final class RecoveryRules {
     return !world.reaches(source)
         && resources(machine)
             .filter(key -> world.at(site).get(key).isEmpty())
-            .anyMatch(
-                key ->
-                    hindered
-                        || world
-                            .at(source)
-                            .get(key)
-                            .filter(original -> wasSyncable(original, source))
-                            .isEmpty());
+            .anyMatch(key ->
+                hindered
+                    || world
+                        .at(source)
+                        .get(key)
+                        .filter(original -> wasSyncable(original, source))
+                        .isEmpty());
   }
 
   private static Stream<ObjectKey> resources(Machine machine) {
     return Stream.concat(
         Stream.of(new ObjectKey(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())),
         machine.claims().stream()
-            .map(
-                pvc ->
-                    new ObjectKey(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), pvc)));
+            .map(pvc ->
+                new ObjectKey(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), pvc)));
   }
 
   private boolean wasSyncable(Stored original, String source) {

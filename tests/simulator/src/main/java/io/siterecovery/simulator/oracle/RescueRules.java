@@ -131,19 +131,17 @@ public final class RescueRules {
    * invalid spec stays as the user wrote it.
    */
   public void check() {
-    edits.forEach(
-        (group, members) ->
-            truth.definitions(group).stream()
-                .filter(d -> !StoredState.names(d).equals(members))
-                .filter(d -> !isContested(group, d))
-                .filter(d -> !truth.isReportedInvalid(group, d))
-                .findFirst()
-                .ifPresent(
-                    d ->
-                        found.accept(
-                            "EditsReachBothSites",
-                            "%s on %s lists %s, but users last wrote %s"
-                                .formatted(d.key(), d.uid(), StoredState.names(d), members))));
+    edits.forEach((group, members) ->
+        truth.definitions(group).stream()
+            .filter(d -> !StoredState.names(d).equals(members))
+            .filter(d -> !isContested(group, d))
+            .filter(d -> !truth.isReportedInvalid(group, d))
+            .findFirst()
+            .ifPresent(d ->
+                found.accept(
+                    "EditsReachBothSites",
+                    "%s on %s lists %s, but users last wrote %s"
+                        .formatted(d.key(), d.uid(), StoredState.names(d), members))));
   }
 
   private boolean isContested(Group group, Stored definition) {
@@ -175,12 +173,11 @@ public final class RescueRules {
         && (now == null || now.deleting())) {
       edits
           .entrySet()
-          .removeIf(
-              edit ->
-                  StoredState.isOf(edit.getKey(), change.key())
-                      && truth.definitions(edit.getKey()).stream()
-                          .noneMatch(
-                              d -> !d.deleting() && StoredState.names(d).equals(edit.getValue())));
+          .removeIf(edit ->
+              StoredState.isOf(edit.getKey(), change.key())
+                  && truth.definitions(edit.getKey()).stream()
+                      .noneMatch(
+                          d -> !d.deleting() && StoredState.names(d).equals(edit.getValue())));
     }
   }
 
@@ -257,9 +254,8 @@ public final class RescueRules {
         failover.text("status", "operation", "refusalReason").equals("AlreadyThere");
     found.unless(
         survivorsCutOff(machine, failover.text("status", "message"))
-            .or(
-                () ->
-                    truth.excuses().addedAfterFencing(machine, target).filter(_ -> isAlreadyThere))
+            .or(() ->
+                truth.excuses().addedAfterFencing(machine, target).filter(_ -> isAlreadyThere))
             .or(() -> truth.excuses().lostItsActiveSite(group)),
         "NoNeedlessRefusal",
         "%s could run on %s, but %s failed: %s"
@@ -300,12 +296,11 @@ public final class RescueRules {
           whyNotStarted(group, machine)
               .or(() -> survivorsCutOff(machine, lastStatusMessage(group)))
               .or(() -> truth.excuses().lostItsActiveSite(group))
-              .or(
-                  () ->
-                      truth
-                          .excuses()
-                          .quorumAtLostSite(
-                              group, machine, target, ownerships.hasMovedSince(group, lostAt))),
+              .or(() ->
+                  truth
+                      .excuses()
+                      .quorumAtLostSite(
+                          group, machine, target, ownerships.hasMovedSince(group, lostAt))),
           "RecoverableVmsRun",
           "%s could run on %s but is not running: %s"
               .formatted(machine, target, lastStatusMessage(group)));

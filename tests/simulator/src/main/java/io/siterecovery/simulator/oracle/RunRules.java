@@ -88,9 +88,8 @@ final class RunRules {
     if (run.isEmpty()) {
       quorum
           .list(ResourceKind.RECOVERY_RUN, null)
-          .forEach(
-              open ->
-                  takenByUsers.computeIfAbsent(open.uid(), _ -> new HashSet<>()).add(ownership));
+          .forEach(open ->
+              takenByUsers.computeIfAbsent(open.uid(), _ -> new HashSet<>()).add(ownership));
     } else if (takenByUsers.getOrDefault(run.get().uid(), Set.of()).contains(ownership)) {
       found.accept(
           "RunsYieldToUsers",

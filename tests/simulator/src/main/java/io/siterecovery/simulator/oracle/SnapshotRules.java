@@ -111,13 +111,12 @@ public final class SnapshotRules {
   private void checkOldDisks(Machine vm) {
     for (String site : List.of(World.EAST, World.WEST)) {
       vm.claims().stream()
-          .filter(
-              claim ->
-                  world
-                      .at(site)
-                      .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, vm.namespace(), claim)
-                      .filter(pvc -> !pvc.deleting())
-                      .isEmpty())
+          .filter(claim ->
+              world
+                  .at(site)
+                  .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, vm.namespace(), claim)
+                  .filter(pvc -> !pvc.deleting())
+                  .isEmpty())
           .forEach(claim -> found.accept("OldDisksStay", "PVC " + claim + " is gone at " + site));
     }
   }

@@ -77,12 +77,11 @@ public final class StoredState {
 
   boolean hasPvcs(Machine machine, String site) {
     return machine.claims().stream()
-        .allMatch(
-            pvc ->
-                world
-                    .at(site)
-                    .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), pvc)
-                    .isPresent());
+        .allMatch(pvc ->
+            world
+                .at(site)
+                .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), pvc)
+                .isPresent());
   }
 
   /** Whether the fence of this site lists the VM now. */
@@ -109,11 +108,10 @@ public final class StoredState {
         && world
             .servers()
             .filter(server -> !server.name().equals(site))
-            .allMatch(
-                server ->
-                    server
-                        .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-                        .isEmpty());
+            .allMatch(server ->
+                server
+                    .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                    .isEmpty());
   }
 
   /**
@@ -133,10 +131,9 @@ public final class StoredState {
         .broker()
         .topic(Topics.clusters(deployment))
         .compacted()
-        .anyMatch(
-            r ->
-                r.data() instanceof PersistentVolumeClaimFact claim
-                    && volume.equals(claim.volumeName()));
+        .anyMatch(r ->
+            r.data() instanceof PersistentVolumeClaimFact claim
+                && volume.equals(claim.volumeName()));
   }
 
   /** Whether the group exists, and no user has taken the VM out of it. */

@@ -96,12 +96,11 @@ final class TaintRules {
 
     List<JsonNode> others = new ArrayList<>();
     node.at("spec", "taints")
-        .forEach(
-            taint -> {
-              if (!taint.path("key").asText().equals(QuorumTaints.LOST)) {
-                others.add(taint);
-              }
-            });
+        .forEach(taint -> {
+          if (!taint.path("key").asText().equals(QuorumTaints.LOST)) {
+            others.add(taint);
+          }
+        });
     ((ObjectNode) tree.get("spec")).remove("taints");
     return tree.put("others", others.toString());
   }
@@ -149,10 +148,9 @@ final class TaintRules {
             ResourceKind.VIRTUAL_MACHINE_INSTANCE,
             guest.machine().namespace(),
             guest.machine().name())
-        .filter(
-            vmi ->
-                now.getAsLong() - StoredState.micros(vmi.text("metadata", "creationTimestamp"))
-                    < EventQueue.SECOND + ONE_CALL)
+        .filter(vmi ->
+            now.getAsLong() - StoredState.micros(vmi.text("metadata", "creationTimestamp"))
+                < EventQueue.SECOND + ONE_CALL)
         .isEmpty();
   }
 

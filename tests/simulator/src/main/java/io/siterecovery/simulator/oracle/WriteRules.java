@@ -321,12 +321,11 @@ final class WriteRules {
     if (before != null && change.author().ours()) {
       before
           .properties()
-          .forEach(
-              e -> {
-                if (after == null || !after.has(e.getKey())) {
-                  unlisted(site, change, e.getKey(), FencingToken.parse(e.getValue().asText()));
-                }
-              });
+          .forEach(e -> {
+            if (after == null || !after.has(e.getKey())) {
+              unlisted(site, change, e.getKey(), FencingToken.parse(e.getValue().asText()));
+            }
+          });
     }
   }
 
@@ -372,11 +371,10 @@ final class WriteRules {
     boolean isAbsent = world.at(site).get(ResourceKind.VIRTUAL_MACHINE, namespace, vm).isEmpty();
     return group.machines().stream()
         .filter(machine -> machine.name().equals(vm))
-        .anyMatch(
-            machine ->
-                truth.isReleased(group, machine)
-                    ? isAbsent || (isOffThere && world.kubeVirt(other).guest(machine).isEmpty())
-                    : isAbsent && hasJustRejoined(machine));
+        .anyMatch(machine ->
+            truth.isReleased(group, machine)
+                ? isAbsent || (isOffThere && world.kubeVirt(other).guest(machine).isEmpty())
+                : isAbsent && hasJustRejoined(machine));
   }
 
   /** A write may have been decided while the VM was still out of its group. */
@@ -403,18 +401,15 @@ final class WriteRules {
     if (now == null && before != null && change.author().human()) {
       truth
           .groupOwned(change.key().namespace(), change.key().name())
-          .ifPresent(
-              group ->
-                  deletions.add(
-                      new Deletion(group, StoredState.read(before), this.now.getAsLong())));
+          .ifPresent(group ->
+              deletions.add(new Deletion(group, StoredState.read(before), this.now.getAsLong())));
     }
     if (now != null) {
       Ownership is = StoredState.read(now);
       truth
           .groupOwned(change.key().namespace(), change.key().name())
-          .ifPresent(
-              group ->
-                  holders.computeIfAbsent(group, g -> new HashMap<>()).put(is.epoch(), is.owner()));
+          .ifPresent(group ->
+              holders.computeIfAbsent(group, g -> new HashMap<>()).put(is.epoch(), is.owner()));
     }
     if (change.now() != null
         && StoredState.read(change.now()).owner() instanceof Owner.Moving

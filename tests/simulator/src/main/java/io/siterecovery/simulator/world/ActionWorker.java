@@ -93,13 +93,12 @@ public final class ActionWorker {
 
   /** Reads the requests for this node from its site's topic. */
   void follow(Broker.Topic topic) {
-    topic.whenAppended(
-        () -> {
-          if (topic.at(topic.end() - 1).data() instanceof DrbdActionRequest request
-              && request.node().equals(agent.node())) {
-            delays().forEach(delay -> events.after(delay, () -> receive(request)));
-          }
-        });
+    topic.whenAppended(() -> {
+      if (topic.at(topic.end() - 1).data() instanceof DrbdActionRequest request
+          && request.node().equals(agent.node())) {
+        delays().forEach(delay -> events.after(delay, () -> receive(request)));
+      }
+    });
   }
 
   /** When each copy of a request arrives. The latest ones arrive after a lost site has returned. */
@@ -214,11 +213,10 @@ public final class ActionWorker {
               () -> peer.ifPresent(p -> finish(request, drbd.connect(replica, p, false)));
           case RECONNECT ->
               () ->
-                  peer.ifPresent(
-                      p -> {
-                        drbd.disconnect(replica, p);
-                        secondHalf(() -> finish(request, drbd.connect(replica, p, false)));
-                      });
+                  peer.ifPresent(p -> {
+                    drbd.disconnect(replica, p);
+                    secondHalf(() -> finish(request, drbd.connect(replica, p, false)));
+                  });
           case VERIFY -> () -> peer.ifPresent(p -> finish(request, drbd.verify(replica, p)));
           case RESYNC -> () -> peer.ifPresent(p -> finish(request, drbd.resync(replica, p)));
           case DISCARD_DIVERGED_DATA -> () -> peer.ifPresent(p -> discard(request, replica, p));
@@ -229,13 +227,12 @@ public final class ActionWorker {
   private void regainQuorum(DrbdActionRequest request, Replica replica) {
     DrbdCommands drbd = replica.resource.commands();
     if (drbd.forcePrimary(replica)) {
-      secondHalf(
-          () ->
-              retry(
-                  request,
-                  () -> drbd.secondary(replica),
-                  events.micros() + DEMOTION_TIMEOUT,
-                  () -> {}));
+      secondHalf(() ->
+          retry(
+              request,
+              () -> drbd.secondary(replica),
+              events.micros() + DEMOTION_TIMEOUT,
+              () -> {}));
     } else {
       finish(request, false);
     }
@@ -246,13 +243,12 @@ public final class ActionWorker {
     drbd.disconnect(replica, peer);
     if (drbd.connect(replica, peer, true)) {
       report(request, ActionOutcome.RUNNING, "waiting for the peer to connect");
-      secondHalf(
-          () ->
-              retry(
-                  request,
-                  replica.to(peer)::connected,
-                  events.micros() + CONNECTION_TIMEOUT,
-                  () -> drbd.disconnect(replica, peer)));
+      secondHalf(() ->
+          retry(
+              request,
+              replica.to(peer)::connected,
+              events.micros() + CONNECTION_TIMEOUT,
+              () -> drbd.disconnect(replica, peer)));
     } else {
       finish(request, false);
     }

@@ -115,12 +115,11 @@ public final class Admission {
         .map(policy -> policy.key().name().substring(START_GUARD.length()))
         .flatMap(deployment -> startGuard(deployment, vm.namespace()).stream())
         .filter(guard -> guard.covers(Set.of(vm.name())))
-        .anyMatch(
-            guard ->
-                server
-                    .list(ResourceKind.NODE, "")
-                    .filter(n -> !onlyTargetNode || n.key().name().equals(target))
-                    .anyMatch(node -> !isReleased(node, guard, vm.name())));
+        .anyMatch(guard ->
+            server
+                .list(ResourceKind.NODE, "")
+                .filter(n -> !onlyTargetNode || n.key().name().equals(target))
+                .anyMatch(node -> !isReleased(node, guard, vm.name())));
   }
 
   private static boolean isReleased(Stored node, StartGuard guard, String vm) {
@@ -147,10 +146,9 @@ public final class Admission {
   private void guard(Author author, String namespace) {
     policy(GUARD, namespace)
         .filter(p -> !p.at("spec").toString().contains("'" + author.user() + "'"))
-        .ifPresent(
-            p -> {
-              throw new KubernetesFailure(Reason.FORBIDDEN, 403, "only Site Recovery writes it");
-            });
+        .ifPresent(p -> {
+          throw new KubernetesFailure(Reason.FORBIDDEN, 403, "only Site Recovery writes it");
+        });
   }
 
   /** A policy of ours that is bound, in force, and about this namespace. */

@@ -15,13 +15,12 @@ record DisklessClients(World world, EventQueue events, RunTrace trace) {
     for (String site : List.of(World.EAST, World.WEST)) {
       world
           .at(site)
-          .listen(
-              change -> {
-                Stored it = change.now() == null ? change.before() : change.now();
-                if (it != null && it.key().kind().equals(ResourceKind.VOLUME_ATTACHMENT)) {
-                  reconcile(site, it);
-                }
-              });
+          .listen(change -> {
+            Stored it = change.now() == null ? change.before() : change.now();
+            if (it != null && it.key().kind().equals(ResourceKind.VOLUME_ATTACHMENT)) {
+              reconcile(site, it);
+            }
+          });
     }
   }
 

@@ -160,14 +160,12 @@ final class DisklessRules {
   Optional<String> olderStart(Replica client) {
     return resource.replicas().stream()
         .filter(disk -> client.client && disk.site.equals(client.site) && disk.upToDate())
-        .flatMap(
-            disk ->
-                newest(client).stream()
-                    .filter(used -> used.content < disk.content && used.hasDivergedFrom(disk))
-                    .map(
-                        used ->
-                            "%s reads %s, and not %s"
-                                .formatted(client, used.described(), disk.described())))
+        .flatMap(disk ->
+            newest(client).stream()
+                .filter(used -> used.content < disk.content && used.hasDivergedFrom(disk))
+                .map(used ->
+                    "%s reads %s, and not %s"
+                        .formatted(client, used.described(), disk.described())))
         .findFirst();
   }
 

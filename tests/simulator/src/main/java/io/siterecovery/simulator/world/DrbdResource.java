@@ -277,12 +277,11 @@ public final class DrbdResource {
         .filter(other -> other.site.equals(replica.site) && !replica.sees(other))
         .filter(other -> other.upToDate() || other.isConsistent())
         .filter(other -> other.content > replica.content)
-        .map(
-            other ->
-                new OlderStart(
-                    replica.described() + ", and " + other.described(),
-                    has(Quirk.NOTICES_LATE) && other.precedes(replica),
-                    replica.forced && replica.unusableAtPromotion.contains(other)))
+        .map(other ->
+            new OlderStart(
+                replica.described() + ", and " + other.described(),
+                has(Quirk.NOTICES_LATE) && other.precedes(replica),
+                replica.forced && replica.unusableAtPromotion.contains(other)))
         .forEach(olderStarts::add);
   }
 

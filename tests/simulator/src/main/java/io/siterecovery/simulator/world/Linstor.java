@@ -100,13 +100,12 @@ public final class Linstor {
     ArrayNode known = JSON.arrayNode();
     wanted.stream()
         .filter(this::exists)
-        .forEach(
-            name ->
-                known
-                    .addObject()
-                    .put("name", name)
-                    .putObject("props")
-                    .put("DrbdOptions/ForceInitialSyncPermanent", "True"));
+        .forEach(name ->
+            known
+                .addObject()
+                .put("name", name)
+                .putObject("props")
+                .put("DrbdOptions/ForceInitialSyncPermanent", "True"));
     return new ServiceAnswer(200, known);
   }
 
@@ -131,14 +130,13 @@ public final class Linstor {
           world
               .layout()
               .allNodes()
-              .forEach(
-                  node ->
-                      all.addObject()
-                          .put("storage_pool_name", "thin")
-                          .put("node_name", node)
-                          .put("free_capacity", 100 * KIB)
-                          .put("total_capacity", 100 * KIB)
-                          .put("supports_snapshots", true));
+              .forEach(node ->
+                  all.addObject()
+                      .put("storage_pool_name", "thin")
+                      .put("node_name", node)
+                      .put("free_capacity", 100 * KIB)
+                      .put("total_capacity", 100 * KIB)
+                      .put("supports_snapshots", true));
       default ->
           snapshots.values().stream()
               .filter(snapshot -> wanted.contains(snapshot.resource()))

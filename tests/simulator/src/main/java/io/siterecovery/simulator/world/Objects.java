@@ -112,16 +112,15 @@ public final class Objects {
             group.name());
     ObjectNode spec = object.putObject("spec");
     var vms = spec.putArray("virtualMachines");
-    members.forEach(
-        vm -> {
-          ObjectNode member = vms.addObject().put("name", vm);
-          group.machines().stream()
-              .filter(m -> m.name().equals(vm))
-              .forEach(m -> boot(member, m.boot()));
-          if (namespace != null) {
-            member.put("namespace", group.namespace());
-          }
-        });
+    members.forEach(vm -> {
+      ObjectNode member = vms.addObject().put("name", vm);
+      group.machines().stream()
+          .filter(m -> m.name().equals(vm))
+          .forEach(m -> boot(member, m.boot()));
+      if (namespace != null) {
+        member.put("namespace", group.namespace());
+      }
+    });
     spec.put("desiredState", desiredState).put("paused", false);
     return object;
   }

@@ -130,13 +130,12 @@ final class OperatorReplicas {
       server
           .get(volume.key())
           .filter(_ -> !server.isOff())
-          .ifPresent(
-              stored -> {
-                ObjectNode status = status(volume, stored);
-                if (!status.equals(stored.at("status"))) {
-                  server.update(Author.SYSTEM, volume.key(), tree -> tree.set("status", status));
-                }
-              });
+          .ifPresent(stored -> {
+            ObjectNode status = status(volume, stored);
+            if (!status.equals(stored.at("status"))) {
+              server.update(Author.SYSTEM, volume.key(), tree -> tree.set("status", status));
+            }
+          });
     }
   }
 

@@ -113,12 +113,11 @@ final class StartupTaint {
     readiness.release(
         replicas()
             .filter(own -> warnedOf.contains(own.resource.name()) && own.upToDate())
-            .filter(
-                own ->
-                    own.resource.replicas().stream()
-                        .filter(r -> r.up && !r.diskless && !r.equals(own))
-                        .filter(r -> r.site.equals(site))
-                        .allMatch(r -> r.disk == DiskState.OUTDATED))
+            .filter(own ->
+                own.resource.replicas().stream()
+                    .filter(r -> r.up && !r.diskless && !r.equals(own))
+                    .filter(r -> r.site.equals(site))
+                    .allMatch(r -> r.disk == DiskState.OUTDATED))
             .map(own -> own.resource.name())
             .collect(Collectors.toSet()));
   }

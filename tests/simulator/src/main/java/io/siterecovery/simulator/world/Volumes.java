@@ -28,14 +28,13 @@ final class Volumes {
 
   void play() {
     played = true;
-    server.listen(
-        change -> {
-          ResourceKind kind = change.key().kind();
-          if (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
-              || kind.equals(ResourceKind.PERSISTENT_VOLUME)) {
-            wake();
-          }
-        });
+    server.listen(change -> {
+      ResourceKind kind = change.key().kind();
+      if (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
+          || kind.equals(ResourceKind.PERSISTENT_VOLUME)) {
+        wake();
+      }
+    });
     wake();
   }
 
@@ -79,10 +78,8 @@ final class Volumes {
     String used = pvcInSpec(machine, claim);
     return server
         .get(ResourceKind.PERSISTENT_VOLUME_CLAIM, machine.namespace(), used)
-        .filter(
-            pvc ->
-                !used.equals(claim)
-                    || !pvc.text("metadata", "labels", ApiGroups.TEST_LABEL).isEmpty());
+        .filter(pvc ->
+            !used.equals(claim) || !pvc.text("metadata", "labels", ApiGroups.TEST_LABEL).isEmpty());
   }
 
   /** A VM's volumes have the names of its first PVCs. */

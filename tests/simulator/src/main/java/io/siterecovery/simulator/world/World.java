@@ -345,11 +345,10 @@ public final class World {
   /** The group of the VM that has or had this DRBD resource. */
   public Optional<Group> groupOf(String resource) {
     return layout.groups().stream()
-        .filter(
-            g ->
-                g.machines().stream()
-                    .flatMap(m -> m.claims().stream().map(m::resource))
-                    .anyMatch(first -> resource.equals(first) || resource.startsWith(first + "-")))
+        .filter(g ->
+            g.machines().stream()
+                .flatMap(m -> m.claims().stream().map(m::resource))
+                .anyMatch(first -> resource.equals(first) || resource.startsWith(first + "-")))
         .findFirst();
   }
 

@@ -246,10 +246,9 @@ public final class AdmissionRows {
       String foreign = "/api/v1/nodes/" + t.named("foreign");
       eventually(
           () -> refused(bound.patch(foreign + "?dryRun=All", "merge", patch), 403, "Forbidden"));
-      eventually(
-          () ->
-              assertThat(message(bound.patch(foreign, "merge", patch)))
-                  .endsWith("an agent writes only its own node"));
+      eventually(() ->
+          assertThat(message(bound.patch(foreign, "merge", patch)))
+              .endsWith("an agent writes only its own node"));
       done(bound.patch(own, "merge", patch));
       refused(unbound.patch(own, "merge", patch), 403, "Forbidden");
       done(t.api().patch(foreign, "merge", patch));
@@ -274,10 +273,9 @@ public final class AdmissionRows {
         ADMISSION + "validatingadmissionpolicybindings",
         "{\"metadata\":{\"name\":\"%1$s\"},\"spec\":{\"policyName\":\"%1$s\",\"validationActions\":[\"Warn\"]}}"
             .formatted(policy));
-    eventually(
-        () ->
-            assertThat(t.api().post(maps + "?dryRun=All", meta("\"name\":\"a\"")).header("Warning"))
-                .contains("it holds nothing"));
+    eventually(() ->
+        assertThat(t.api().post(maps + "?dryRun=All", meta("\"name\":\"a\"")).header("Warning"))
+            .contains("it holds nothing"));
     RawApi.Answer free = t.api().post(maps, meta("\"name\":\"free\""));
     done(free);
     assertThat(free.header("Warning")).isEmpty();

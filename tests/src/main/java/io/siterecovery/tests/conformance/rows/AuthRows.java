@@ -156,9 +156,8 @@ public final class AuthRows {
                         .formatted(namespace)));
     try (RawApi user = t.bearing(account.token())) {
       String patch = "{\"status\":{\"a\":1}}";
-      eventually(
-          () ->
-              assertThat(user.patch(widgets + "/a/status", "merge", patch).code()).isEqualTo(200));
+      eventually(() ->
+          assertThat(user.patch(widgets + "/a/status", "merge", patch).code()).isEqualTo(200));
       refused(user.patch(widgets + "/a", "merge", patch), 403, "Forbidden");
       refused(user.get(widgets + "/a/status"), 403, "Forbidden");
     }
@@ -179,11 +178,9 @@ public final class AuthRows {
     try (RawApi climber = t.bearing(account.token())) {
       String roles = RBAC + "/namespaces/" + namespace + "/roles";
       String held = "{\"metadata\":{\"name\":\"held\"},\"rules\":[%s]}";
-      eventually(
-          () ->
-              assertThat(
-                      climber.post(roles, held.formatted(rule("", "configmaps", "get", ""))).code())
-                  .isIn(201, 409));
+      eventually(() ->
+          assertThat(climber.post(roles, held.formatted(rule("", "configmaps", "get", ""))).code())
+              .isIn(201, 409));
       RawApi.Answer more =
           climber.post(
               roles, held.replace("held", "more").formatted(rule("", "secrets", "get", "")));
@@ -244,10 +241,10 @@ public final class AuthRows {
 
   static String binding(String name, String kind, String role, Account account) {
     return """
-        {"metadata":{"name":"%s"},
-         "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"%s","name":"%s"},
-         "subjects":[{"kind":"ServiceAccount","namespace":"%s","name":"%s"}]}
-        """
+    {"metadata":{"name":"%s"},
+     "roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"%s","name":"%s"},
+     "subjects":[{"kind":"ServiceAccount","namespace":"%s","name":"%s"}]}
+    """
         .formatted(name, kind, role, account.namespace(), account.name());
   }
 }

@@ -65,10 +65,9 @@ final class BindingRows {
         """
             .formatted(namespace));
     label(t, namespace, t.named("first"));
-    eventually(
-        () ->
-            assertThat(message(bind(t, pod, "?dryRun=All")))
-                .endsWith("p waits for " + t.named("second")));
+    eventually(() ->
+        assertThat(message(bind(t, pod, "?dryRun=All")))
+            .endsWith("p waits for " + t.named("second")));
     refused(bind(t, pod, ""), 403, "Forbidden");
     assertThat(done(t.api().get(pod)).path("spec").has("nodeName")).isFalse();
 
@@ -89,7 +88,8 @@ final class BindingRows {
             .post(
                 pods,
                 """
-                {"metadata":{"name":"p"},"spec":{"containers":[{"name":"a","image":"b"}]}}"""));
+                {"metadata":{"name":"p"},"spec":{"containers":[{"name":"a","image":"b"}]}}\
+                """));
     return pods + "/p";
   }
 
@@ -101,7 +101,8 @@ final class BindingRows {
       throws Exception {
     String binding =
         """
-        {"apiVersion":"v1","kind":"Binding","metadata":{%s},"target":{"kind":"Node","name":"n"}}"""
+        {"apiVersion":"v1","kind":"Binding","metadata":{%s},"target":{"kind":"Node","name":"n"}}\
+        """
             .formatted(metadata);
     return t.api().post(pod + "/binding" + query, binding);
   }

@@ -88,10 +88,9 @@ public final class CustomResourceRows {
     String widgets = t.widgets(t.namespace("served"));
     String other = widgets.replace("/v1/", "/v1alpha1/");
     done(t.api().post(widgets, t.widget("a", "{\"mode\":\"fast\",\"size\":1}")));
-    eventually(
-        () ->
-            assertThat(t.api().get(other + "/a").json().path("apiVersion").asText())
-                .isEqualTo(t.group() + "/v1alpha1"));
+    eventually(() ->
+        assertThat(t.api().get(other + "/a").json().path("apiVersion").asText())
+            .isEqualTo(t.group() + "/v1alpha1"));
     JsonNode changed = merge(t, other + "/a", "{\"spec\":{\"size\":7}}");
     assertThat(changed.path("apiVersion").asText()).isEqualTo(t.group() + "/v1alpha1");
     JsonNode stored = done(t.api().get(widgets + "/a"));

@@ -128,18 +128,21 @@ public final class DeleteRows {
     String budgets = "/apis/policy/v1" + namespace + "/poddisruptionbudgets";
     String eviction =
         """
-        {"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"a"}}""";
+        {"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"a"}}\
+        """;
     t.create(
         pods,
         """
         {"metadata":{"name":"a","labels":{"app":"a"}},
-         "spec":{"nodeName":"n","containers":[{"name":"a","image":"b"}]}}""");
+         "spec":{"nodeName":"n","containers":[{"name":"a","image":"b"}]}}\
+        """);
     done(t.api().patch(pods + "/a/status", "merge", "{\"status\":{\"phase\":\"Running\"}}"));
     t.create(
         budgets,
         """
         {"metadata":{"name":"a"},
-         "spec":{"minAvailable":1,"selector":{"matchLabels":{"app":"a"}}}}""");
+         "spec":{"minAvailable":1,"selector":{"matchLabels":{"app":"a"}}}}\
+        """);
     refused(t.api().post(pods + "/a/eviction", eviction), 429, "TooManyRequests");
     done(t.api().delete(budgets + "/a"));
     done(t.api().post(pods + "/a/eviction", eviction));

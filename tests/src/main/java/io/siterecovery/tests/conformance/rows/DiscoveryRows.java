@@ -74,34 +74,31 @@ public final class DiscoveryRows {
 
   private static void definitions(Target t) throws Exception {
     t.install("widgets-crd.yaml");
-    eventually(
-        () -> {
-          assertThat(t.api().get("/apis").text()).contains(t.group() + "/v1alpha1");
-          JsonNode group = done(t.api().get("/apis/" + t.group()));
-          assertThat(group.at("/preferredVersion/version").asText()).isEqualTo("v1");
-          JsonNode served = done(t.api().get("/apis/" + t.group() + "/v1"));
-          assertThat(resource(served, "widgets").path("kind").asText()).isEqualTo("Widget");
-          assertThat(resource(served, "widgets").path("shortNames").toString())
-              .isEqualTo("[\"wd\"]");
-          assertThat(resource(served, "widgets/status").path("verbs").toString())
-              .contains("get", "patch", "update");
-        });
+    eventually(() -> {
+      assertThat(t.api().get("/apis").text()).contains(t.group() + "/v1alpha1");
+      JsonNode group = done(t.api().get("/apis/" + t.group()));
+      assertThat(group.at("/preferredVersion/version").asText()).isEqualTo("v1");
+      JsonNode served = done(t.api().get("/apis/" + t.group() + "/v1"));
+      assertThat(resource(served, "widgets").path("kind").asText()).isEqualTo("Widget");
+      assertThat(resource(served, "widgets").path("shortNames").toString()).isEqualTo("[\"wd\"]");
+      assertThat(resource(served, "widgets/status").path("verbs").toString())
+          .contains("get", "patch", "update");
+    });
   }
 
   private static void aggregated(Target t) throws Exception {
     t.install("widgets-crd.yaml");
     String accept =
         "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json";
-    eventually(
-        () -> {
-          var response = t.api().get("/apis", "Accept", accept);
-          assertThat(response.header("Content-Type")).contains("as=APIGroupDiscoveryList", "v=v2");
-          JsonNode found = group(response.json(), t.group());
-          JsonNode widgets = found.at("/versions/0/resources/0");
-          assertThat(widgets.path("resource").asText()).isEqualTo("widgets");
-          assertThat(widgets.path("scope").asText()).isEqualTo("Namespaced");
-          assertThat(widgets.at("/subresources/0/subresource").asText()).isEqualTo("status");
-        });
+    eventually(() -> {
+      var response = t.api().get("/apis", "Accept", accept);
+      assertThat(response.header("Content-Type")).contains("as=APIGroupDiscoveryList", "v=v2");
+      JsonNode found = group(response.json(), t.group());
+      JsonNode widgets = found.at("/versions/0/resources/0");
+      assertThat(widgets.path("resource").asText()).isEqualTo("widgets");
+      assertThat(widgets.path("scope").asText()).isEqualTo("Namespaced");
+      assertThat(widgets.at("/subresources/0/subresource").asText()).isEqualTo("status");
+    });
     JsonNode core = t.api().get("/api", "Accept", accept).json();
     assertThat(core.at("/items/0/versions/0/version").asText()).isEqualTo("v1");
   }
@@ -118,15 +115,13 @@ public final class DiscoveryRows {
   private static void customSchemas(Target t) throws Exception {
     t.install("widgets-crd.yaml");
     String name = "apis/" + t.group() + "/v1";
-    eventually(
-        () -> {
-          JsonNode index = done(t.api().get("/openapi/v3"));
-          String url = index.path("paths").path(name).path("serverRelativeURL").asText();
-          assertThat(url).startsWith("/openapi/v3/" + name + "?hash=");
-          JsonNode schema = widget(done(t.api().get(url)), "Widget");
-          assertThat(schema.at("/properties/spec/properties/size/type").asText())
-              .isEqualTo("integer");
-        });
+    eventually(() -> {
+      JsonNode index = done(t.api().get("/openapi/v3"));
+      String url = index.path("paths").path(name).path("serverRelativeURL").asText();
+      assertThat(url).startsWith("/openapi/v3/" + name + "?hash=");
+      JsonNode schema = widget(done(t.api().get(url)), "Widget");
+      assertThat(schema.at("/properties/spec/properties/size/type").asText()).isEqualTo("integer");
+    });
   }
 
   private static void builtInSchemas(Target t) throws Exception {

@@ -62,10 +62,8 @@ public final class HttpRows {
         watches.add(new WatchReader(api, maps + "?watch=true&resourceVersion=0"));
       }
       done(t.api().post(maps, map("a", "")));
-      eventually(
-          () ->
-              assertThat(watches)
-                  .allSatisfy(w -> assertThat(w.summary()).containsExactly("ADDED a")));
+      eventually(() ->
+          assertThat(watches).allSatisfy(w -> assertThat(w.summary()).containsExactly("ADDED a")));
       assertThat(api.get(maps + "/a").code()).isEqualTo(200);
     }
   }
@@ -147,10 +145,9 @@ public final class HttpRows {
     done(t.api().post(maps, map("a", "\"k\":\"café ✓ 😀\"")));
     assertThat(t.api().get(maps + "/a").text()).contains("café ✓ 😀");
     try (WatchReader watch = new WatchReader(t.api(), maps + "?watch=true")) {
-      eventually(
-          () ->
-              assertThat(watch.events().getFirst().object().at("/data/k").asText())
-                  .isEqualTo("café ✓ 😀"));
+      eventually(() ->
+          assertThat(watch.events().getFirst().object().at("/data/k").asText())
+              .isEqualTo("café ✓ 😀"));
     }
   }
 

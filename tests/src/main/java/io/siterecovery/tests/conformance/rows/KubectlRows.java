@@ -197,16 +197,15 @@ public final class KubectlRows {
    */
   private static void awaitWatch(Target t, String namespace, Path observed) {
     AtomicInteger changes = new AtomicInteger();
-    eventually(
-        () -> {
-          String patch =
-              "{\"metadata\":{\"annotations\":{\"change\":\"%d\"}}}"
-                  .formatted(changes.incrementAndGet());
-          Checks.done(t.api().patch(t.widgets(namespace) + "/a", "merge", patch));
-          assertThat(Files.readAllLines(observed))
-              .filteredOn(row -> row.startsWith("a "))
-              .hasSizeGreaterThan(1);
-        });
+    eventually(() -> {
+      String patch =
+          "{\"metadata\":{\"annotations\":{\"change\":\"%d\"}}}"
+              .formatted(changes.incrementAndGet());
+      Checks.done(t.api().patch(t.widgets(namespace) + "/a", "merge", patch));
+      assertThat(Files.readAllLines(observed))
+          .filteredOn(row -> row.startsWith("a "))
+          .hasSizeGreaterThan(1);
+    });
   }
 
   private static void describes(Target t) throws Exception {
@@ -256,12 +255,10 @@ public final class KubectlRows {
   private static void explains(Target t) throws Exception {
     t.install("widgets-crd.yaml");
     Kubectl kubectl = t.kubectl();
-    eventually(
-        () ->
-            assertThat(
-                    kubectl.out(
-                        "explain", "widgets.spec.size", "--api-version=" + t.group() + "/v1"))
-                .contains("FIELD: size <integer>"));
+    eventually(() ->
+        assertThat(
+                kubectl.out("explain", "widgets.spec.size", "--api-version=" + t.group() + "/v1"))
+            .contains("FIELD: size <integer>"));
     assertThat(kubectl.out("explain", "pvc.spec"))
         .containsPattern("accessModes\\s+<\\[\\]string>")
         .containsPattern("volumeMode\\s+<string>");

@@ -44,12 +44,10 @@ public final class ReviewRows {
     String no = yes.replace("get", "delete");
     String spec = "{\"user\":\"%s\",\"resourceAttributes\":%s}";
     String sars = AUTHZ + "/subjectaccessreviews";
-    eventually(
-        () ->
-            assertThat(
-                    allowed(
-                        t.api(), sars, "SubjectAccessReview", spec.formatted(account.user(), yes)))
-                .isTrue());
+    eventually(() ->
+        assertThat(
+                allowed(t.api(), sars, "SubjectAccessReview", spec.formatted(account.user(), yes)))
+            .isTrue());
     assertThat(allowed(t.api(), sars, "SubjectAccessReview", spec.formatted(account.user(), no)))
         .isFalse();
     assertThat(
@@ -117,10 +115,9 @@ public final class ReviewRows {
     role(t, namespace, "r", rule("", "configmaps", "get,list", ""));
     bind(t, namespace, "r", account);
     var kubectl = t.kubectlBearing("cani", account.token());
-    eventually(
-        () ->
-            assertThat(kubectl.run("auth", "can-i", "list", "cm", "-n", namespace).out())
-                .contains("yes"));
+    eventually(() ->
+        assertThat(kubectl.run("auth", "can-i", "list", "cm", "-n", namespace).out())
+            .contains("yes"));
     assertThat(kubectl.run("auth", "can-i", "delete", "cm", "-n", namespace).out()).contains("no");
     assertThat(kubectl.out("auth", "can-i", "--list", "-n", namespace))
         .containsPattern("configmaps +\\[\\] +\\[\\] +\\[get list\\]");

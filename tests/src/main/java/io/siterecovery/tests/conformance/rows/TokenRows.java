@@ -121,9 +121,9 @@ public final class TokenRows {
 
   private static String pod(String name, String account, String node) {
     return """
-        {"metadata":{"name":"%s"},"spec":{"serviceAccountName":"%s","nodeName":"%s",
-         "automountServiceAccountToken":false,"containers":[{"name":"a","image":"b"}]}}
-        """
+    {"metadata":{"name":"%s"},"spec":{"serviceAccountName":"%s","nodeName":"%s",
+     "automountServiceAccountToken":false,"containers":[{"name":"a","image":"b"}]}}
+    """
         .formatted(name, account, node);
   }
 }

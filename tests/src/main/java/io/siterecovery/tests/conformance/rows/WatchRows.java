@@ -64,18 +64,16 @@ public final class WatchRows {
         for (Future<List<String>> writer : done) {
           written.addAll(writer.get());
         }
-        eventually(
-            () ->
-                assertThat(versions(early))
-                    .hasSize(WRITERS * WRITES)
-                    .doesNotHaveDuplicates()
-                    .containsAll(written));
+        eventually(() ->
+            assertThat(versions(early))
+                .hasSize(WRITERS * WRITES)
+                .doesNotHaveDuplicates()
+                .containsAll(written));
         List<String> all = versions(early);
         assertThat(all).isSortedAccordingTo(WatchRows::byNumber);
-        eventually(
-            () ->
-                assertThat(versions(late))
-                    .isEqualTo(all.stream().filter(v -> byNumber(v, from) > 0).toList()));
+        eventually(() ->
+            assertThat(versions(late))
+                .isEqualTo(all.stream().filter(v -> byNumber(v, from) > 0).toList()));
       }
     }
   }
@@ -130,10 +128,9 @@ public final class WatchRows {
       done(t.api().post(maps, map("b", "")));
       merge(t, maps + "/a", "{\"data\":{\"x\":\"1\"}}");
       done(t.api().delete(maps + "/a"));
-      eventually(
-          () ->
-              assertThat(watch.summary())
-                  .containsExactly("ADDED a", "ADDED b", "MODIFIED a", "DELETED a"));
+      eventually(() ->
+          assertThat(watch.summary())
+              .containsExactly("ADDED a", "ADDED b", "MODIFIED a", "DELETED a"));
       List<WatchReader.Event> events = watch.events();
       assertThat(events.getLast().version()).isGreaterThan(events.get(2).version());
       assertThat(events.getLast().object().at("/data/x").asText()).isEqualTo("1");
@@ -162,10 +159,9 @@ public final class WatchRows {
       merge(t, maps + "/a", "{\"metadata\":{\"labels\":{\"on\":\"no\"}}}");
       merge(t, maps + "/a", "{\"data\":{\"x\":\"2\"}}");
       done(t.api().post(maps, Checks.meta("\"name\":\"b\",\"labels\":{\"on\":\"si\"}")));
-      eventually(
-          () ->
-              assertThat(watch.summary())
-                  .containsExactly("ADDED a", "MODIFIED a", "DELETED a", "ADDED b"));
+      eventually(() ->
+          assertThat(watch.summary())
+              .containsExactly("ADDED a", "MODIFIED a", "DELETED a", "ADDED b"));
     }
   }
 

@@ -46,11 +46,10 @@ public final class WorkloadRows {
                       + "\"template\":{\"metadata\":{\"labels\":{\"app\":\"c\"}}}}}");
       assertThat(causes(moved))
           .as(plural)
-          .anyMatch(
-              cause ->
-                  plural.equals("statefulsets")
-                      ? cause.startsWith("spec: Forbidden: updates to")
-                      : cause.startsWith("spec.selector") && cause.contains("field is immutable"));
+          .anyMatch(cause ->
+              plural.equals("statefulsets")
+                  ? cause.startsWith("spec: Forbidden: updates to")
+                  : cause.startsWith("spec.selector") && cause.contains("field is immutable"));
     }
   }
 

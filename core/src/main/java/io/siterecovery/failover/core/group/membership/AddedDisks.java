@@ -58,14 +58,13 @@ public record AddedDisks(List<Site> sites, Function<String, Collection<RoutedDrb
     return member.disks().stream()
         .filter(disk -> changes.isExtra(disk.claim()))
         .filter(disk -> disk.hasVolume() || (disk.pvc().isEmpty() && !site.known()))
-        .map(
-            disk ->
-                new GroupVolume(
-                    member.name(),
-                    disk.claim(),
-                    Optional.empty(),
-                    0,
-                    "the VM on %s does not have this disk".formatted(other(site).cluster())));
+        .map(disk ->
+            new GroupVolume(
+                member.name(),
+                disk.claim(),
+                Optional.empty(),
+                0,
+                "the VM on %s does not have this disk".formatted(other(site).cluster())));
   }
 
   private boolean isReplicated(Disk disk) {

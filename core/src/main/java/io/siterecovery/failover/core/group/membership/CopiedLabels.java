@@ -43,9 +43,8 @@ public final class CopiedLabels {
         .filter(original -> CopyOrigin.isListed(observed, original))
         .map(original -> annotation(original.labels()))
         .filter(annotation -> !annotation.equals(stored))
-        .map(
-            annotation ->
-                new RecordLabels(site.cluster(), copy.meta().resourceVersion(), annotation));
+        .map(annotation ->
+            new RecordLabels(site.cluster(), copy.meta().resourceVersion(), annotation));
   }
 
   /** Kubernetes allows neither a comma nor an equals sign in a label. */

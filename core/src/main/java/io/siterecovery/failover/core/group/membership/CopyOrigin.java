@@ -86,13 +86,12 @@ public final class CopyOrigin {
   public static Optional<RecordOrigin> promotion(GroupObservation observed) {
     return observed.sites().stream()
         .filter(Site::known)
-        .flatMap(
-            site ->
-                site
-                    .copy()
-                    .filter(c -> c.role() == Copy.Role.PROMOTED)
-                    .map(copy -> write(site, copy, Optional.empty()))
-                    .stream())
+        .flatMap(site ->
+            site
+                .copy()
+                .filter(c -> c.role() == Copy.Role.PROMOTED)
+                .map(copy -> write(site, copy, Optional.empty()))
+                .stream())
         .findFirst();
   }
 

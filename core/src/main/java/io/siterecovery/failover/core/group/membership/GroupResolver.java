@@ -106,14 +106,10 @@ public record GroupResolver(
   private Optional<Copy> inRole(ClusterState site) {
     return site.object()
         .filter(_ -> !site.isInvalid())
-        .map(
-            object ->
-                object.isManagedCopy()
-                    ? promoteIfOrphaned(site, object)
-                    : demoteIfSecond(site, object))
-        .filter(
-            object ->
-                !leaving || (object.role() == Role.COPY && CopyOrigin.isDeletable(group, object)));
+        .map(object ->
+            object.isManagedCopy() ? promoteIfOrphaned(site, object) : demoteIfSecond(site, object))
+        .filter(object ->
+            !leaving || (object.role() == Role.COPY && CopyOrigin.isDeletable(group, object)));
   }
 
   /** A copy that outlives its original counts as the original. */
@@ -175,13 +171,11 @@ public record GroupResolver(
   private Optional<Definition> lastValidOnQuorumCluster() {
     return quorum
         .object()
-        .flatMap(
-            invalid ->
-                copies()
-                    .filter(
-                        copy -> copy.isOf(invalid.meta().uid()) || isOfPredecessor(copy, invalid))
-                    .max(Comparator.comparing(SpecReconciliation::isAsCopied))
-                    .map(copy -> lastValid(Optional.empty(), invalid, copy)));
+        .flatMap(invalid ->
+            copies()
+                .filter(copy -> copy.isOf(invalid.meta().uid()) || isOfPredecessor(copy, invalid))
+                .max(Comparator.comparing(SpecReconciliation::isAsCopied))
+                .map(copy -> lastValid(Optional.empty(), invalid, copy)));
   }
 
   /**

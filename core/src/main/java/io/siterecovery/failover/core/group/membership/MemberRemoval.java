@@ -329,14 +329,12 @@ public final class MemberRemoval {
       Optional<VirtualMachineFact> here,
       Site other) {
     return here.<Step>map(vm -> new Step.RemoveToken(activeSite, leaver.name(), vm))
-        .or(
-            () ->
-                there.map(
-                    vm ->
-                        other.fencedBy(leaver.name()).isPresent()
-                            ? new Step.Unfence(
-                                other.cluster(), other.fence().orElseThrow(), Set.of(leaver.name()))
-                            : new Step.RemoveToken(other.cluster(), leaver.name(), vm)));
+        .or(() ->
+            there.map(vm ->
+                other.fencedBy(leaver.name()).isPresent()
+                    ? new Step.Unfence(
+                        other.cluster(), other.fence().orElseThrow(), Set.of(leaver.name()))
+                    : new Step.RemoveToken(other.cluster(), leaver.name(), vm)));
   }
 
   /**

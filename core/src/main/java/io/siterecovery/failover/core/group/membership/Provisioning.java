@@ -68,10 +68,9 @@ public record Provisioning(String namespace) {
       return false;
     }
     return disk.pvc()
-        .map(
-            pvc ->
-                !Boolean.TRUE.equals(pvc.sharedFiles())
-                    && disk.storageClass().filter(ReplicaPlacement::spans).isPresent())
+        .map(pvc ->
+            !Boolean.TRUE.equals(pvc.sharedFiles())
+                && disk.storageClass().filter(ReplicaPlacement::spans).isPresent())
         .orElseGet(() -> !disk.hasVolume() && awaitsDataVolumes(member));
   }
 

@@ -27,13 +27,12 @@ public final class ReplicaPlacement {
   private final Map<String, String> parameters = new TreeMap<>();
 
   public ReplicaPlacement(Map<String, String> written) {
-    written.forEach(
-        (key, value) -> {
-          String bare = key.toLowerCase(Locale.ROOT);
-          parameters.put(
-              bare.startsWith(PROVISIONER + "/") ? bare.substring(PROVISIONER.length() + 1) : bare,
-              value);
-        });
+    written.forEach((key, value) -> {
+      String bare = key.toLowerCase(Locale.ROOT);
+      parameters.put(
+          bare.startsWith(PROVISIONER + "/") ? bare.substring(PROVISIONER.length() + 1) : bare,
+          value);
+    });
   }
 
   /** Whether new volumes of a class get replicas on several hosts. */
@@ -59,9 +58,8 @@ public final class ReplicaPlacement {
             .map(handle -> VolumeHandle.of(handle).resource())
             .orElse("");
     return !replicas.apply(resource).stream()
-        .filter(
-            replica ->
-                replica.state().volumes().stream().anyMatch(v -> !v.disk().is(DiskState.DISKLESS)))
+        .filter(replica ->
+            replica.state().volumes().stream().anyMatch(v -> !v.disk().is(DiskState.DISKLESS)))
         .map(RoutedDrbdState::cluster)
         .collect(Collectors.toSet())
         .containsAll(sites);

@@ -37,12 +37,8 @@ public record ReplicatedDisks(GroupObservation observed) {
   private boolean isAtBothSites(GroupVolume volume) {
     return volume.resource().isPresent()
         && observed.sites().stream()
-            .allMatch(
-                site ->
-                    observed
-                        .replication()
-                        .reportsOf(volume.resource().get(), site.cluster())
-                        .stream()
-                        .anyMatch(r -> r.disk(volume.number()).isPresent()));
+            .allMatch(site ->
+                observed.replication().reportsOf(volume.resource().get(), site.cluster()).stream()
+                    .anyMatch(r -> r.disk(volume.number()).isPresent()));
   }
 }

@@ -83,17 +83,13 @@ public record SelectorPolicy(
     }
     return definedAt
         .flatMap(observed::site)
-        .or(
-            () ->
-                observed.sites().stream()
-                    .filter(
-                        site ->
-                            matching(site, selector)
-                                .anyMatch(
-                                    vm ->
-                                        member(candidate.apply(vm), site.cluster()).power()
-                                            == Power.UP))
-                    .findFirst())
+        .or(() ->
+            observed.sites().stream()
+                .filter(site ->
+                    matching(site, selector)
+                        .anyMatch(
+                            vm -> member(candidate.apply(vm), site.cluster()).power() == Power.UP))
+                .findFirst())
         .or(() -> observed.sites().stream().findFirst());
   }
 
@@ -136,15 +132,13 @@ public record SelectorPolicy(
           .formatted(site.cluster());
     }
     return matching.stream()
-        .flatMap(
-            vm ->
-                otherGroup
-                    .apply(vm)
-                    .map(
-                        group ->
-                            "It matches VM %s, which belongs to the group %s. Remove the VM from that group, or correct the selector"
-                                .formatted(vm, group.name()))
-                    .stream())
+        .flatMap(vm ->
+            otherGroup
+                .apply(vm)
+                .map(group ->
+                    "It matches VM %s, which belongs to the group %s. Remove the VM from that group, or correct the selector"
+                        .formatted(vm, group.name()))
+                .stream())
         .findFirst()
         .orElse(
             "The VMs that it matches are exempt, are copies, are being deleted, or have not left another group yet. List them in spec.virtualMachines, or correct the selector");
@@ -195,14 +189,11 @@ public record SelectorPolicy(
         && member
             .vm()
             .map(VirtualMachineFact::meta)
-            .filter(
-                meta ->
-                    !meta.deleting()
-                        && !meta.annotations().containsKey(ApiGroups.UNPROTECTED_BECAUSE))
-            .filter(
-                meta ->
-                    !meta.annotations().containsKey(ApiGroups.COPY_OF)
-                        || member.fencingToken().isPresent())
+            .filter(meta ->
+                !meta.deleting() && !meta.annotations().containsKey(ApiGroups.UNPROTECTED_BECAUSE))
+            .filter(meta ->
+                !meta.annotations().containsKey(ApiGroups.COPY_OF)
+                    || member.fencingToken().isPresent())
             .isPresent();
   }
 
@@ -241,11 +232,10 @@ public record SelectorPolicy(
           .flatMap(why -> refuse(vm, UnprotectedVm.NO_GROUP, why));
     }
     return UnprotectedMembers.notReplicated(alone, site.cluster(), vm)
-        .or(
-            () ->
-                powerChange(site, member(alone, site.cluster()))
-                    .or(this::notSettled)
-                    .flatMap(why -> refuse(vm, UnprotectedVm.NO_GROUP, why)));
+        .or(() ->
+            powerChange(site, member(alone, site.cluster()))
+                .or(this::notSettled)
+                .flatMap(why -> refuse(vm, UnprotectedVm.NO_GROUP, why)));
   }
 
   private Optional<String> powerChange(Site site, Member member) {

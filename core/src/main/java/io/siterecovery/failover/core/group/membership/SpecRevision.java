@@ -64,13 +64,12 @@ public record SpecRevision(long number, String digest) {
   public static Optional<String> forStatus(GroupObservation observed, Site site) {
     return SpecReconciliation.at(observed, site)
         .filter(pair -> pair.originalAt().isEmpty())
-        .map(
-            pair -> {
-              SpecRevision stored = of(pair.original());
-              return stored.number > inStatus(pair.copy()).number && stored.describes(pair.copy())
-                  ? stored.text()
-                  : pair.copy().status().specRevision();
-            });
+        .map(pair -> {
+          SpecRevision stored = of(pair.original());
+          return stored.number > inStatus(pair.copy()).number && stored.describes(pair.copy())
+              ? stored.text()
+              : pair.copy().status().specRevision();
+        });
   }
 
   private boolean describes(Copy original) {

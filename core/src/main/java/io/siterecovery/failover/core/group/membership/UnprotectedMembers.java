@@ -26,25 +26,23 @@ public final class UnprotectedMembers {
     if (!isValid) {
       active.members().stream()
           .filter(member -> member.vm().isPresent() && member.takenBy().isEmpty())
-          .flatMap(
-              member ->
-                  notReplicated(observed, active.cluster(), member.name())
-                      .or(() -> refusedGroup(observed, member))
-                      .stream())
+          .flatMap(member ->
+              notReplicated(observed, active.cluster(), member.name())
+                  .or(() -> refusedGroup(observed, member))
+                  .stream())
           .forEach(vm -> all.put(vm.name(), vm));
     }
     observed.restrictions().pending().unprotected().forEach(vm -> all.put(vm.name(), vm));
     ExcessMembers excess = observed.restrictions().excess();
     excess
         .vms()
-        .forEach(
-            vm ->
-                all.put(
+        .forEach(vm ->
+            all.put(
+                vm,
+                new UnprotectedVm(
                     vm,
-                    new UnprotectedVm(
-                        vm,
-                        UnprotectedVm.OVER_LIMIT,
-                        "the deployment is limited to %d VMs".formatted(excess.allowed()))));
+                    UnprotectedVm.OVER_LIMIT,
+                    "the deployment is limited to %d VMs".formatted(excess.allowed()))));
     return all.values().stream().limit(UnprotectedVm.MAX_ENTRIES).toList();
   }
 
@@ -52,20 +50,15 @@ public final class UnprotectedMembers {
     return observed
         .restrictions()
         .refusesProtection()
-        .filter(
-            _ ->
-                observed
-                    .ownership()
-                    .flatMap(current -> current.ownership().owner().home())
-                    .isEmpty())
-        .map(
-            why ->
-                new UnprotectedVm(
-                    member.name(),
-                    observed.restrictions().refusesFailovers().isPresent()
-                        ? UnprotectedVm.NO_GROUP
-                        : UnprotectedVm.OVER_LIMIT,
-                    why));
+        .filter(_ ->
+            observed.ownership().flatMap(current -> current.ownership().owner().home()).isEmpty())
+        .map(why ->
+            new UnprotectedVm(
+                member.name(),
+                observed.restrictions().refusesFailovers().isPresent()
+                    ? UnprotectedVm.NO_GROUP
+                    : UnprotectedVm.OVER_LIMIT,
+                why));
   }
 
   static Optional<UnprotectedVm> notReplicated(

@@ -77,27 +77,24 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
       faults.addAll(bootOrder.faultsOf(member.name()));
       member
           .takenBy()
-          .ifPresent(
-              other ->
-                  faults.add(
-                      "VM %s already belongs to protection group %s"
-                          .formatted(member.name(), other)));
+          .ifPresent(other ->
+              faults.add(
+                  "VM %s already belongs to protection group %s".formatted(member.name(), other)));
       exists(site, member, faults)
-          .ifPresent(
-              vm -> {
-                disksAsPrimary(site, member, vm, replicated, faults, warnings);
-                managedByOthers(replicated.observed(), member).ifPresent(warnings::add);
-                if (neverRan.test(member)) {
-                  faults.add(
-                      ("VM %s is not running on %s, so it is not protected. To protect"
-                              + " stopped VMs, set vmPower: Owner. Otherwise, start it: %s")
-                          .formatted(
-                              member.name(),
-                              site.cluster(),
-                              Commands.startVm(
-                                  member.name(), replicated.observed().group().namespace())));
-                }
-              });
+          .ifPresent(vm -> {
+            disksAsPrimary(site, member, vm, replicated, faults, warnings);
+            managedByOthers(replicated.observed(), member).ifPresent(warnings::add);
+            if (neverRan.test(member)) {
+              faults.add(
+                  ("VM %s is not running on %s, so it is not protected. To protect"
+                          + " stopped VMs, set vmPower: Owner. Otherwise, start it: %s")
+                      .formatted(
+                          member.name(),
+                          site.cluster(),
+                          Commands.startVm(
+                              member.name(), replicated.observed().group().namespace())));
+            }
+          });
       sound += faults.size() == before && bootOrder.isSound(member.name()) ? 1 : 0;
     }
     return new Validation(faults, warnings, sound);
@@ -160,20 +157,18 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
   /** A copy has no owner, so the VM at the standby site counts too. */
   private static Optional<String> managedByOthers(GroupObservation observed, Member member) {
     return observed.sites().stream()
-        .flatMap(
-            site ->
-                site
-                    .member(member.name())
-                    .flatMap(Member::vm)
-                    .map(VirtualMachineFact::definition)
-                    .map(VirtualMachineDefinition::managedBy)
-                    .stream())
+        .flatMap(site ->
+            site
+                .member(member.name())
+                .flatMap(Member::vm)
+                .map(VirtualMachineFact::definition)
+                .map(VirtualMachineDefinition::managedBy)
+                .stream())
         .findFirst()
-        .map(
-            owner ->
-                ("VM %s is managed by %s, which does not fail over and may delete or replace the VM."
-                        + " Pause that controller before a failover")
-                    .formatted(member.name(), owner));
+        .map(owner ->
+            ("VM %s is managed by %s, which does not fail over and may delete or replace the VM."
+                    + " Pause that controller before a failover")
+                .formatted(member.name(), owner));
   }
 
   private static Optional<VirtualMachineFact> exists(
@@ -225,9 +220,8 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
                 .flatMap(Member::vm));
     for (Disk disk : member.disks()) {
       disk.sharedWith()
-          .ifPresent(
-              other ->
-                  faults.add("PVC %s for VM %s: %s".formatted(disk.claim(), member.name(), other)));
+          .ifPresent(other ->
+              faults.add("PVC %s for VM %s: %s".formatted(disk.claim(), member.name(), other)));
       if (disk.pvc().isEmpty() && changes.isExtra(disk.claim()) && !disk.hasVolume()) {
         // CDI creates the PVC only after the VM names its DataVolume.
         warnings.add(
@@ -384,10 +378,9 @@ public record Validation(List<String> faults, List<String> warnings, int validMe
 
   private static List<String> unlistedDisks(Member member) {
     return member.unlistedDisks().stream()
-        .map(
-            claim ->
-                "VM %s: PVC %s is hot-plugged into the running instance only and is not protected; add it to the VM spec"
-                    .formatted(member.name(), claim))
+        .map(claim ->
+            "VM %s: PVC %s is hot-plugged into the running instance only and is not protected; add it to the VM spec"
+                .formatted(member.name(), claim))
         .toList();
   }
 }

@@ -21,10 +21,8 @@ public record FailoverDurations(List<Duration> durations) {
   /** Empty if the group has never failed over. */
   public Optional<Estimate> estimate() {
     return median()
-        .map(
-            median ->
-                new Estimate(
-                    seconds(median), seconds(at(0.95)), durations.size(), Estimate.FAILOVERS));
+        .map(median ->
+            new Estimate(seconds(median), seconds(at(0.95)), durations.size(), Estimate.FAILOVERS));
   }
 
   /** The median duration; empty if the group has never failed over. */

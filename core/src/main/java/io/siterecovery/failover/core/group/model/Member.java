@@ -171,13 +171,12 @@ public record Member(
   public boolean needs(ObjectRef id) {
     boolean isDisk =
         disks.stream()
-            .anyMatch(
-                disk ->
-                    disk.claim().equals(id.name())
-                        || disk.pvc()
-                            .map(PersistentVolumeClaimFact::volumeName)
-                            .filter(id.name()::equals)
-                            .isPresent());
+            .anyMatch(disk ->
+                disk.claim().equals(id.name())
+                    || disk.pvc()
+                        .map(PersistentVolumeClaimFact::volumeName)
+                        .filter(id.name()::equals)
+                        .isPresent());
     return isDisk
         || (id.kind().equals(ResourceKind.VIRTUAL_MACHINE) && id.name().equals(name))
         || vm

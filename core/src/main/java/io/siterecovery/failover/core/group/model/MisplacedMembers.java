@@ -43,12 +43,11 @@ public final class MisplacedMembers {
     boolean isBack = !isNew && missedOwnershipTransfer(member, token);
     return observed.sites().stream()
         .filter(site -> !site.cluster().equals(here.cluster()))
-        .anyMatch(
-            site ->
-                site.member(member.name()).stream()
-                    .filter(namesake -> namesake.power() != Power.DOWN)
-                    .anyMatch(
-                        namesake -> isNew || (site.known() ? isUnmarked(site, namesake) : isBack)));
+        .anyMatch(site ->
+            site.member(member.name()).stream()
+                .filter(namesake -> namesake.power() != Power.DOWN)
+                .anyMatch(
+                    namesake -> isNew || (site.known() ? isUnmarked(site, namesake) : isBack)));
   }
 
   /**
@@ -88,11 +87,10 @@ public final class MisplacedMembers {
   public Optional<String> fault() {
     List<String> faults =
         observed.sites().stream()
-            .flatMap(
-                site ->
-                    site.members().stream()
-                        .filter(member -> includes(site, member))
-                        .map(member -> fault(site, member)))
+            .flatMap(site ->
+                site.members().stream()
+                    .filter(member -> includes(site, member))
+                    .map(member -> fault(site, member)))
             .toList();
     return faults.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", faults));
   }

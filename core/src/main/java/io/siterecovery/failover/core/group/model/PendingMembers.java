@@ -118,10 +118,9 @@ public record PendingMembers(
     private boolean isNew() {
       return status()
           .filter(s -> Objects.requireNonNullElse(s.ownershipEpoch(), 0L) > 0)
-          .filter(
-              s ->
-                  s.virtualMachines() == null
-                      || s.virtualMachines().stream().noneMatch(m -> m.name().equals(name)))
+          .filter(s ->
+              s.virtualMachines() == null
+                  || s.virtualMachines().stream().noneMatch(m -> m.name().equals(name)))
           .isPresent();
     }
 

@@ -50,12 +50,11 @@ public final class PowerSwitch {
         && member
             .vm()
             .map(vm -> vm.meta().annotations().get(Restores.HOLD))
-            .filter(
-                epoch ->
-                    member
-                        .fencingToken()
-                        .filter(t -> epoch.equals(Long.toString(t.epoch())))
-                        .isPresent())
+            .filter(epoch ->
+                member
+                    .fencingToken()
+                    .filter(t -> epoch.equals(Long.toString(t.epoch())))
+                    .isPresent())
             .isPresent();
   }
 

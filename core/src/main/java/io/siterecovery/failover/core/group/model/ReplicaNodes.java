@@ -58,11 +58,10 @@ public final class ReplicaNodes {
     }
     Share best = Collections.max(shares.values(), Share.ORDER);
     Map<String, Integer> weights = new TreeMap<>();
-    shares.forEach(
-        (node, share) ->
-            weights.put(
-                node,
-                share.equals(best) ? BEST : Math.max(1, BEST / 2 * share.disks() / best.disks())));
+    shares.forEach((node, share) ->
+        weights.put(
+            node,
+            share.equals(best) ? BEST : Math.max(1, BEST / 2 * share.disks() / best.disks())));
     return weights;
   }
 

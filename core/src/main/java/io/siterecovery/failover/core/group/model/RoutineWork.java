@@ -39,10 +39,9 @@ public record RoutineWork(Map<RoutineTask, Instant> since, Map<String, Long> siz
             sites.stream()
                 .filter(Site::known)
                 .flatMap(site -> site.members().stream())
-                .flatMap(
-                    vm ->
-                        kinds(vm, snapshots)
-                            .map(kind -> new RoutineTask(kind, new Problem.Vm(vm.name())))),
+                .flatMap(vm ->
+                    kinds(vm, snapshots)
+                        .map(kind -> new RoutineTask(kind, new Problem.Vm(vm.name())))),
             replication.reports().stream()
                 .filter(report -> report.state().suspended().contains("user"))
                 .map(report -> report.state().resource())
@@ -52,19 +51,17 @@ public record RoutineWork(Map<RoutineTask, Instant> since, Map<String, Long> siz
         .forEach(task -> tasks.put(task, since.getOrDefault(task, now)));
 
     // Nothing shows the end of a resize, because the nodes report its steps in any order.
-    since.forEach(
-        (task, start) -> {
-          if (task.kind() == Kind.RESIZE && now.isBefore(start.plus(Kind.RESIZE.limit()))) {
-            tasks.put(task, start);
-          }
-        });
+    since.forEach((task, start) -> {
+      if (task.kind() == Kind.RESIZE && now.isBefore(start.plus(Kind.RESIZE.limit()))) {
+        tasks.put(task, start);
+      }
+    });
     Map<String, Long> current = sizesIn(replication);
-    current.forEach(
-        (resource, size) -> {
-          if (size > sizes.getOrDefault(resource, size)) {
-            tasks.put(new RoutineTask(Kind.RESIZE, new Problem.Disk(resource)), now);
-          }
-        });
+    current.forEach((resource, size) -> {
+      if (size > sizes.getOrDefault(resource, size)) {
+        tasks.put(new RoutineTask(Kind.RESIZE, new Problem.Disk(resource)), now);
+      }
+    });
     return new RoutineWork(tasks, current);
   }
 
@@ -73,17 +70,16 @@ public record RoutineWork(Map<RoutineTask, Instant> since, Map<String, Long> siz
     return vm.instance()
         .filter(VirtualMachineInstanceFact::isRunning)
         .map(VirtualMachineInstanceFact::paused)
-        .flatMap(
-            reason ->
-                switch (reason) {
-                  case VirtualMachineInstanceFact.FROZEN ->
-                      Optional.of(
-                          lock(vm).filter(snapshots::holds).isPresent()
-                              ? Kind.SCHEDULED_FREEZE
-                              : Kind.FREEZE);
-                  case "PausedByMigrationMonitor" -> Optional.of(Kind.MIGRATION_PAUSE);
-                  default -> Optional.empty();
-                });
+        .flatMap(reason ->
+            switch (reason) {
+              case VirtualMachineInstanceFact.FROZEN ->
+                  Optional.of(
+                      lock(vm).filter(snapshots::holds).isPresent()
+                          ? Kind.SCHEDULED_FREEZE
+                          : Kind.FREEZE);
+              case "PausedByMigrationMonitor" -> Optional.of(Kind.MIGRATION_PAUSE);
+              default -> Optional.empty();
+            });
   }
 
   private static Stream<Kind> kinds(Member vm, SnapshotObservation snapshots) {

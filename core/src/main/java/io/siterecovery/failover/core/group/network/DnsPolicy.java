@@ -140,23 +140,21 @@ public final class DnsPolicy {
     }
     return DnsRecord.fault(name)
         .map(why -> name.name() + ": " + why)
-        .or(
-            () ->
-                requests.stream()
-                    .filter(request -> request.names().contains(name.name()))
-                    .min(
-                        Comparator.comparing(
-                                (Request request) -> !request.published().contains(name.name()))
-                            .thenComparing(Request::createdAt)
-                            .thenComparing(request -> request.group().toString()))
-                    .filter(first -> !first.group().equals(observed.group()))
-                    .map(
-                        first ->
-                            first.group().namespace().equals(observed.group().namespace())
-                                ? "%s belongs to the group %s. Remove it from one of the two groups"
-                                    .formatted(name.name(), first.group())
-                                : "%s belongs to a group of another namespace. Choose another name, or ask the deployment's administrator"
-                                    .formatted(name.name())));
+        .or(() ->
+            requests.stream()
+                .filter(request -> request.names().contains(name.name()))
+                .min(
+                    Comparator.comparing(
+                            (Request request) -> !request.published().contains(name.name()))
+                        .thenComparing(Request::createdAt)
+                        .thenComparing(request -> request.group().toString()))
+                .filter(first -> !first.group().equals(observed.group()))
+                .map(first ->
+                    first.group().namespace().equals(observed.group().namespace())
+                        ? "%s belongs to the group %s. Remove it from one of the two groups"
+                            .formatted(name.name(), first.group())
+                        : "%s belongs to a group of another namespace. Choose another name, or ask the deployment's administrator"
+                            .formatted(name.name())));
   }
 
   private static ObjectNode object(

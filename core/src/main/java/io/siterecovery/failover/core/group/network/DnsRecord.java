@@ -83,9 +83,8 @@ public record DnsRecord(String name, String type, int ttlSeconds, List<String> t
 
   private static Set<String> canonical(List<String> targets) {
     return targets.stream()
-        .map(
-            target ->
-                AddressRange.canonical(target.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "")))
+        .map(target ->
+            AddressRange.canonical(target.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "")))
         .collect(Collectors.toSet());
   }
 }

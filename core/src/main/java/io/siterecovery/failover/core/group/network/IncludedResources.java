@@ -80,11 +80,8 @@ public final class IncludedResources {
   /** The objects that the group includes, whether or not they can be synced. */
   public List<ObjectRef> chosen() {
     return features.syncedKinds().stream()
-        .flatMap(
-            kind ->
-                ids(
-                    kind,
-                    PodSelection.POLICIES.contains(kind) ? policies(kind).all() : chosen(kind)))
+        .flatMap(kind ->
+            ids(kind, PodSelection.POLICIES.contains(kind) ? policies(kind).all() : chosen(kind)))
         .toList();
   }
 
@@ -119,15 +116,10 @@ public final class IncludedResources {
         network.path("spec").findValuesAsText("role").contains("Primary")
             || memberNames()
                 .flatMap(vm -> source.of(ResourceKind.VIRTUAL_MACHINE).get(vm).stream())
-                .flatMap(
-                    vm ->
-                        vm
-                            .at("/spec/template/spec/networks")
-                            .findValuesAsText("networkName")
-                            .stream())
-                .anyMatch(
-                    reference ->
-                        NetworkMap.qualified(namespace, reference).equals(namespace + "/" + name));
+                .flatMap(vm ->
+                    vm.at("/spec/template/spec/networks").findValuesAsText("networkName").stream())
+                .anyMatch(reference ->
+                    NetworkMap.qualified(namespace, reference).equals(namespace + "/" + name));
     return isUsed && observed.networksFrom(from).entry(namespace, name).isEmpty();
   }
 
@@ -135,11 +127,10 @@ public final class IncludedResources {
   public List<ObjectRef> toSync() {
     return features.syncedKinds().stream()
         .filter(this::isComparable)
-        .flatMap(
-            kind ->
-                PodSelection.POLICIES.contains(kind)
-                    ? ids(kind, policies(kind).toSync())
-                    : chosen(kind).flatMap(object -> withNeeds(kind, object)))
+        .flatMap(kind ->
+            PodSelection.POLICIES.contains(kind)
+                ? ids(kind, policies(kind).toSync())
+                : chosen(kind).flatMap(object -> withNeeds(kind, object)))
         .toList();
   }
 
@@ -220,14 +211,12 @@ public final class IncludedResources {
   public List<ObjectRef> absentPolicies() {
     return PodSelection.POLICIES.stream()
         .filter(kind -> features.policies() && target.of(kind).isKnown())
-        .flatMap(
-            kind ->
-                chosen(kind)
-                    .map(ObjectSummary::name)
-                    .filter(
-                        name ->
-                            target.of(kind).get(name).filter(copy -> !isDeleting(copy)).isEmpty())
-                    .map(name -> id(kind, name)))
+        .flatMap(kind ->
+            chosen(kind)
+                .map(ObjectSummary::name)
+                .filter(
+                    name -> target.of(kind).get(name).filter(copy -> !isDeleting(copy)).isEmpty())
+                .map(name -> id(kind, name)))
         .toList();
   }
 
@@ -297,10 +286,9 @@ public final class IncludedResources {
       needs(kind, route).stream()
           .flatMap(needs -> needs.services().stream())
           .filter(this::staysAbsent)
-          .map(
-              name ->
-                  "forwards to Service %s, which the group does not include. Create it on %s"
-                      .formatted(name, to))
+          .map(name ->
+              "forwards to Service %s, which the group does not include. Create it on %s"
+                  .formatted(name, to))
           .forEach(why -> problems.add(new SyncProblem.Missing(id, why, false)));
     }
     return problems;
@@ -369,21 +357,18 @@ public final class IncludedResources {
     for (ResourceKind kind :
         features.policies() ? PodSelection.POLICIES : List.<ResourceKind>of()) {
       chosen(kind)
-          .filter(
-              policy ->
-                  target
-                      .of(kind)
-                      .get(ObjectSummary.name(policy))
-                      .filter(copy -> !copy.path("spec").equals(policy.path("spec")))
-                      .isEmpty())
-          .forEach(
-              policy ->
-                  movedBlock(policy)
-                      .ifPresent(
-                          cidr ->
-                              remarks.add(
-                                  "%s has an ipBlock for %s, but that network has other addresses on %s. Add a rule for them"
-                                      .formatted(id(kind, ObjectSummary.name(policy)), cidr, to))));
+          .filter(policy ->
+              target
+                  .of(kind)
+                  .get(ObjectSummary.name(policy))
+                  .filter(copy -> !copy.path("spec").equals(policy.path("spec")))
+                  .isEmpty())
+          .forEach(policy ->
+              movedBlock(policy)
+                  .ifPresent(cidr ->
+                      remarks.add(
+                          "%s has an ipBlock for %s, but that network has other addresses on %s. Add a rule for them"
+                              .formatted(id(kind, ObjectSummary.name(policy)), cidr, to))));
     }
     List<Neighbor> neighbors = features.syncedKinds().isEmpty() ? List.of() : neighbors();
     for (ResourceKind kind : features.syncedKinds()) {
@@ -392,10 +377,9 @@ public final class IncludedResources {
         needs(kind, object)
             .map(RouteNeeds::manual)
             .filter(needs -> !needs.isEmpty())
-            .map(
-                needs ->
-                    "%s needs objects that are not synced. Check that %s has %s"
-                        .formatted(id, to, names(needs.stream())))
+            .map(needs ->
+                "%s needs objects that are not synced. Check that %s has %s"
+                    .formatted(id, to, names(needs.stream())))
             .ifPresent(remarks::add);
         sideEffect(id, neighbors).ifPresent(remarks::add);
       }
@@ -408,12 +392,11 @@ public final class IncludedResources {
         .of(id.kind())
         .get(id.name())
         .filter(ObjectSummary::isCopy)
-        .map(
-            copy ->
-                names(
-                    neighbors.stream()
-                        .filter(neighbor -> neighbor.isSelectedBy(id.kind(), copy))
-                        .map(Neighbor::name)))
+        .map(copy ->
+            names(
+                neighbors.stream()
+                    .filter(neighbor -> neighbor.isSelectedBy(id.kind(), copy))
+                    .map(Neighbor::name)))
         .filter(names -> !names.isEmpty())
         .map(names -> "the copy of %s on %s also selects %s".formatted(id, to, names));
   }

@@ -107,10 +107,8 @@ public final class KeptAddresses {
     Map<String, JsonNode> pods = new HashMap<>();
     // The target pod of a live migration has no addresses at first.
     source.of(ResourceKind.POD).stream()
-        .forEach(
-            pod ->
-                pods.merge(
-                    vmOf(pod), pod, (one, other) -> PodAddress.of(one).isEmpty() ? other : one));
+        .forEach(pod ->
+            pods.merge(vmOf(pod), pod, (one, other) -> PodAddress.of(one).isEmpty() ? other : one));
     List<PodAddress> taken =
         target.of(ResourceKind.POD).stream()
             .filter(pod -> !members.contains(vmOf(pod)))
@@ -148,31 +146,29 @@ public final class KeptAddresses {
     Map<String, String> annotations = new TreeMap<>();
     addresses.stream()
         .collect(Collectors.groupingBy(PodAddress::annotation, TreeMap::new, Collectors.toList()))
-        .forEach(
-            (key, onNetwork) -> {
-              List<PodAddress> mapped =
-                  onNetwork.stream().map(address -> address.mapped(names)).toList();
-              Optional<String> obstacle =
-                  mapped.stream().flatMap(address -> obstacle(address, taken).stream()).findFirst();
-              boolean isUsers = own.test(key);
-              obstacle.ifPresent(
-                  why ->
-                      problems.add(
-                          new SyncProblem.Missing(
-                              id,
-                              (isUsers
-                                      ? "requests an address that it cannot get: "
-                                      : "would get a new address: ")
-                                  + why,
-                              false)));
-              if (obstacle.isEmpty() && !own.test(onNetwork.getFirst().subnetAnnotation())) {
-                annotations.putAll(mapped.getFirst().subnetRequest(target));
-              }
-              if (obstacle.isEmpty() && !isUsers) {
-                value(vm, mapped)
-                    .ifPresent(value -> annotations.put(mapped.getFirst().annotation(), value));
-              }
-            });
+        .forEach((key, onNetwork) -> {
+          List<PodAddress> mapped =
+              onNetwork.stream().map(address -> address.mapped(names)).toList();
+          Optional<String> obstacle =
+              mapped.stream().flatMap(address -> obstacle(address, taken).stream()).findFirst();
+          boolean isUsers = own.test(key);
+          obstacle.ifPresent(why ->
+              problems.add(
+                  new SyncProblem.Missing(
+                      id,
+                      (isUsers
+                              ? "requests an address that it cannot get: "
+                              : "would get a new address: ")
+                          + why,
+                      false)));
+          if (obstacle.isEmpty() && !own.test(onNetwork.getFirst().subnetAnnotation())) {
+            annotations.putAll(mapped.getFirst().subnetRequest(target));
+          }
+          if (obstacle.isEmpty() && !isUsers) {
+            value(vm, mapped)
+                .ifPresent(value -> annotations.put(mapped.getFirst().annotation(), value));
+          }
+        });
     requests.put(id, annotations);
   }
 

@@ -60,11 +60,10 @@ public record NetworkFeatures(
   private static boolean changesAddresses(GroupObservation observed) {
     return !observed.network().toDr().entries().isEmpty()
         && observed.sites().stream()
-            .anyMatch(
-                site ->
-                    site.members().stream()
-                        .flatMap(member -> mappings(observed, site.cluster(), member))
-                        .anyMatch(NetworkMap.Entry::changesAddresses));
+            .anyMatch(site ->
+                site.members().stream()
+                    .flatMap(member -> mappings(observed, site.cluster(), member))
+                    .anyMatch(NetworkMap.Entry::changesAddresses));
   }
 
   /** The mappings of the networks that a VM uses at this site. */

@@ -64,11 +64,10 @@ final class PolicyCopies {
     source.of(ResourceKind.VIRTUAL_MACHINE).stream().map(PodSelection::labelsOf).forEach(pods::add);
     Stream.of("job", "http", "probe").map(PodSelection::labelsOfHook).forEach(pods::add);
     List<JsonNode> rest = new ArrayList<>(source.of(kind).objects().values());
-    rest.removeIf(
-        policy ->
-            own.contains(policy)
-                || ObjectSummary.isCopy(policy)
-                || IncludedResources.isDeleting(policy));
+    rest.removeIf(policy ->
+        own.contains(policy)
+            || ObjectSummary.isCopy(policy)
+            || IncludedResources.isDeleting(policy));
     List<JsonNode> all = new ArrayList<>();
     for (List<JsonNode> added = own; !added.isEmpty() && !rest.isEmpty(); ) {
       List<NetworkPolicy> policies = added.stream().map(NetworkPolicy::new).toList();
@@ -99,10 +98,9 @@ final class PolicyCopies {
   /** A companion's VM may run at the other site, where an edit of its policy is no drift. */
   private boolean isDue(JsonNode companion) {
     return copyOf(companion)
-        .map(
-            copy ->
-                (differ(companion, copy) || Provenance.of(copy, companion) == Provenance.UNSEALED)
-                    && new Overwrite(kind, companion, copy).isUneditedCopy())
+        .map(copy ->
+            (differ(companion, copy) || Provenance.of(copy, companion) == Provenance.UNSEALED)
+                && new Overwrite(kind, companion, copy).isUneditedCopy())
         .orElse(true);
   }
 
@@ -125,12 +123,11 @@ final class PolicyCopies {
     return Stream.of(ResourceKind.POD, ResourceKind.VIRTUAL_MACHINE)
         .flatMap(needed -> target.of(needed).problem(needed, to).stream())
         .findFirst()
-        .or(
-            () ->
-                neighbors.stream()
-                    .filter(neighbor -> wouldRestrict(policy, neighbor))
-                    .flatMap(neighbor -> harm(policy, neighbor).stream())
-                    .findFirst());
+        .or(() ->
+            neighbors.stream()
+                .filter(neighbor -> wouldRestrict(policy, neighbor))
+                .flatMap(neighbor -> harm(policy, neighbor).stream())
+                .findFirst());
   }
 
   private Optional<String> harm(JsonNode policy, Neighbor neighbor) {
@@ -140,16 +137,14 @@ final class PolicyCopies {
               .formatted(neighbor.name(), to));
     }
     return companions.stream()
-        .filter(
-            companion ->
-                own.contains(policy)
-                    && copyOf(companion).isEmpty()
-                    && neighbor.isSelectedBy(kind, companion))
+        .filter(companion ->
+            own.contains(policy)
+                && copyOf(companion).isEmpty()
+                && neighbor.isSelectedBy(kind, companion))
         .findFirst()
-        .map(
-            companion ->
-                "%s on %s needs %s first"
-                    .formatted(neighbor.name(), to, ObjectSummary.name(companion)));
+        .map(companion ->
+            "%s on %s needs %s first"
+                .formatted(neighbor.name(), to, ObjectSummary.name(companion)));
   }
 
   /** An edit can also restrict a workload by removing the rule that allowed its traffic. */
@@ -158,10 +153,9 @@ final class PolicyCopies {
     Map<String, JsonNode> after = new HashMap<>(before);
     after.put(ObjectSummary.name(policy), policy);
     return Stream.of(NetworkPolicy.INGRESS, NetworkPolicy.EGRESS)
-        .anyMatch(
-            direction ->
-                isOpen(neighbor, direction, before.values())
-                    && !isOpen(neighbor, direction, after.values()));
+        .anyMatch(direction ->
+            isOpen(neighbor, direction, before.values())
+                && !isOpen(neighbor, direction, after.values()));
   }
 
   /** Whether the policies allow all traffic of a workload in one direction. */

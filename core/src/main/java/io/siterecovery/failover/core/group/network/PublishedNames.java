@@ -52,12 +52,11 @@ public record PublishedNames(List<DnsRecord> records, DnsRegistry registry, Stri
     if (!pointHere(answers) || !conflicts.isEmpty()) {
       List<String> causes =
           conflicts.isEmpty()
-              ? each(
-                  record ->
-                      exists(target(record), answers)
-                              && owner(record).filter(answers::containsKey).isPresent()
-                          ? notOwned(record, answers)
-                          : Optional.empty())
+              ? each(record ->
+                  exists(target(record), answers)
+                          && owner(record).filter(answers::containsKey).isPresent()
+                      ? notOwned(record, answers)
+                      : Optional.empty())
               : conflicts;
       return new Reachability(
           Reason.DNS_PENDING,
@@ -114,35 +113,30 @@ public record PublishedNames(List<DnsRecord> records, DnsRegistry registry, Stri
     return otherTypes(record)
         .filter(query -> exists(query, answers))
         .reduce((_, last) -> last)
-        .map(
-            query ->
-                "%s has a record of type %s, which does not follow the group. Delete that record%s"
-                    .formatted(
-                        record.name(),
-                        query.type(),
-                        isAlias
-                            ? ". On Route 53, first start external-dns with --aws-prefer-cname. For the apex of a zone, use IP addresses as targets instead"
-                            : ", or use targets of that type"))
-        .or(
-            () ->
-                otherTypes(record)
-                    .filter(query -> pointHere(answers) && !answers.containsKey(query))
-                    .findFirst()
-                    .map(
-                        query ->
-                            "the resolver gave no answer for the %s records of %s"
-                                .formatted(query.type(), query.name())));
+        .map(query ->
+            "%s has a record of type %s, which does not follow the group. Delete that record%s"
+                .formatted(
+                    record.name(),
+                    query.type(),
+                    isAlias
+                        ? ". On Route 53, first start external-dns with --aws-prefer-cname. For the apex of a zone, use IP addresses as targets instead"
+                        : ", or use targets of that type"))
+        .or(() ->
+            otherTypes(record)
+                .filter(query -> pointHere(answers) && !answers.containsKey(query))
+                .findFirst()
+                .map(query ->
+                    "the resolver gave no answer for the %s records of %s"
+                        .formatted(query.type(), query.name())));
   }
 
   private Optional<String> notOwned(DnsRecord record, Map<Query, List<String>> answers) {
     return owner(record)
-        .flatMap(
-            txt ->
-                fault(answers.get(txt))
-                    .map(
-                        why ->
-                            "external-dns will not switch %s, because the TXT record %s %s. To hand the name over, set that record to \"%s\""
-                                .formatted(record.name(), txt.name(), why, registry.txtValue())));
+        .flatMap(txt ->
+            fault(answers.get(txt))
+                .map(why ->
+                    "external-dns will not switch %s, because the TXT record %s %s. To hand the name over, set that record to \"%s\""
+                        .formatted(record.name(), txt.name(), why, registry.txtValue())));
   }
 
   /**

@@ -108,10 +108,9 @@ public final class ReachableCondition {
   public static Optional<Condition> condition(
       GroupObservation observed, Predicate<Problem> excused) {
     return of(observed, excused)
-        .map(
-            result ->
-                GroupConditions.condition(
-                    TYPE, result.reason().status(), result.reason().toString(), result.message()));
+        .map(result ->
+            GroupConditions.condition(
+                TYPE, result.reason().status(), result.reason().toString(), result.message()));
   }
 
   /** What an emergency failover from this site cannot take care of. */
@@ -125,11 +124,10 @@ public final class ReachableCondition {
     }
     included
         .absentPolicies()
-        .forEach(
-            policy ->
-                warnings.add(
-                    "%s does not exist on %s, so it does not protect the VMs there"
-                        .formatted(policy, observed.otherThan(from))));
+        .forEach(policy ->
+            warnings.add(
+                "%s does not exist on %s, so it does not protect the VMs there"
+                    .formatted(policy, observed.otherThan(from))));
     if (NetworkFeatures.of(observed).keepsAddresses()) {
       warnings.add(
           "if %s is cut off but still running, it may go on announcing the group's addresses. Only the network's operators can stop that"
@@ -182,13 +180,10 @@ public final class ReachableCondition {
       Listing listing = objects.of(kind);
       listing
           .problem(kind, site)
-          .ifPresent(
-              why ->
-                  add(
-                      listing.state() == Listing.State.PENDING
-                          ? Reason.CHECKING
-                          : Reason.NOT_CHECKED,
-                      why));
+          .ifPresent(why ->
+              add(
+                  listing.state() == Listing.State.PENDING ? Reason.CHECKING : Reason.NOT_CHECKED,
+                  why));
     }
     return objects.knows(List.of(kinds));
   }
@@ -281,18 +276,16 @@ public final class ReachableCondition {
   private void checkAbsent(ResourceKind kind, Reason reason) {
     ClusterId other = observed.otherThan(site);
     PodSelection.ofVms(observed.network().at(other), running.stream()).all(kind).stream()
-        .filter(
-            object ->
-                !ObjectSummary.isCopy(object) && object.at("/metadata/ownerReferences").isEmpty())
+        .filter(object ->
+            !ObjectSummary.isCopy(object) && object.at("/metadata/ownerReferences").isEmpty())
         .filter(object -> !ObjectSummary.annotation(object, ApiGroups.SITE_SPECIFIC).equals("true"))
         .map(ObjectSummary::name)
         .filter(name -> objects.of(kind).get(name).isEmpty())
-        .forEach(
-            name ->
-                add(
-                    reason,
-                    "%s %s exists only on %s. Create it on %s, or mark it as site-specific"
-                        .formatted(kind.kind(), name, other, site)));
+        .forEach(name ->
+            add(
+                reason,
+                "%s %s exists only on %s. Create it on %s, or mark it as site-specific"
+                    .formatted(kind.kind(), name, other, site)));
   }
 
   private void checkAddresses(JsonNode vm) {
@@ -321,25 +314,24 @@ public final class ReachableCondition {
           .networksFrom(site)
           .entry(NetworkMap.namespaceOf(reference), NetworkMap.nameOf(reference))
           .filter(NetworkMap.Entry::changesAddresses)
-          .ifPresent(
-              entry -> {
-                AddressRange range = entry.fromRange().orElseThrow();
-                List<String> own =
-                    addresses(
-                            interfaces
-                                .valueStream()
-                                .filter(nic -> nic.path("name").equals(network.path("name"))))
-                        .stream()
-                        .filter(address -> address.contains(":") != range.isIpv4())
-                        .toList();
-                expect(
-                    name,
-                    own,
-                    own.stream().anyMatch(range::contains),
-                    Reason.ADDRESS_NOT_CHANGED,
-                    "VM %s has %s on %s, whose range is %s. Use DHCP, or prepare the guest for a new address"
-                        .formatted(name, String.join(", ", own), reference, range));
-              });
+          .ifPresent(entry -> {
+            AddressRange range = entry.fromRange().orElseThrow();
+            List<String> own =
+                addresses(
+                        interfaces
+                            .valueStream()
+                            .filter(nic -> nic.path("name").equals(network.path("name"))))
+                    .stream()
+                    .filter(address -> address.contains(":") != range.isIpv4())
+                    .toList();
+            expect(
+                name,
+                own,
+                own.stream().anyMatch(range::contains),
+                Reason.ADDRESS_NOT_CHANGED,
+                "VM %s has %s on %s, whose range is %s. Use DHCP, or prepare the guest for a new address"
+                    .formatted(name, String.join(", ", own), reference, range));
+          });
     }
   }
 
@@ -370,11 +362,10 @@ public final class ReachableCondition {
           observed
               .network()
               .dns()
-              .filter(
-                  dns ->
-                      dns.site().equals(site)
-                          && dns.epoch() == epoch
-                          && dns.names().equals(features.dns()))
+              .filter(dns ->
+                  dns.site().equals(site)
+                      && dns.epoch() == epoch
+                      && dns.names().equals(features.dns()))
               .map(NetworkObservation.Dns::result)
               .orElseGet(() -> new Reachability(Reason.CHECKING, "DNS has not been checked yet")));
     }

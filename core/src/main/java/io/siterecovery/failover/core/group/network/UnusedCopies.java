@@ -35,13 +35,12 @@ public record UnusedCopies(String namespace, SiteObjects site, Set<String> fence
       if (kinds.contains(kind) && !kind.equals(ResourceKind.USER_DEFINED_NETWORK)) {
         site.of(kind).stream()
             .filter(UnusedCopies::isOurs)
-            .forEach(
-                copy -> {
-                  ObjectRef id = new ObjectRef(kind, namespace, ObjectSummary.name(copy));
-                  if (!included.contains(id) && !appliesToVm(kind, copy)) {
-                    unused.put(id, copy);
-                  }
-                });
+            .forEach(copy -> {
+              ObjectRef id = new ObjectRef(kind, namespace, ObjectSummary.name(copy));
+              if (!included.contains(id) && !appliesToVm(kind, copy)) {
+                unused.put(id, copy);
+              }
+            });
       }
     }
     return unused;

@@ -107,13 +107,12 @@ public final class ActiveSiteSelection {
   public static Optional<String> obstacle(GroupObservation observed) {
     return lastActiveSite(observed)
         .filter(last -> !last.anyRunning())
-        .flatMap(
-            last ->
-                observed.sites().stream()
-                    .filter(site -> !site.equals(last))
-                    .filter(ActiveSiteSelection::isOn)
-                    .findFirst()
-                    .map(other -> describeConflict(observed, last, other.cluster())));
+        .flatMap(last ->
+            observed.sites().stream()
+                .filter(site -> !site.equals(last))
+                .filter(ActiveSiteSelection::isOn)
+                .findFirst()
+                .map(other -> describeConflict(observed, last, other.cluster())));
   }
 
   /**
@@ -124,11 +123,10 @@ public final class ActiveSiteSelection {
   public static Optional<String> manualInstructions(GroupObservation observed) {
     Optional<Site> unreachable =
         observed.sites().stream().filter(site -> !site.reachable()).findFirst();
-    return unreachable.flatMap(
-        lost ->
-            lastActiveSite(observed)
-                .or(() -> onlyOneOn(observed))
-                .map(last -> manualInstructions(observed, lost.cluster(), last)));
+    return unreachable.flatMap(lost ->
+        lastActiveSite(observed)
+            .or(() -> onlyOneOn(observed))
+            .map(last -> manualInstructions(observed, lost.cluster(), last)));
   }
 
   /**

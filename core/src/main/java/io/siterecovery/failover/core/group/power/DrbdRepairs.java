@@ -118,11 +118,8 @@ public final class DrbdRepairs {
     return observed
         .site(command.replica().cluster())
         .filter(Site::known)
-        .filter(
-            site ->
-                site.members().stream()
-                    .filter(member -> vms.contains(member.name()))
-                    .allMatch(test))
+        .filter(site ->
+            site.members().stream().filter(member -> vms.contains(member.name())).allMatch(test))
         .isPresent();
   }
 }

@@ -35,12 +35,11 @@ public record IdleVms(GroupObservation observed) {
     return observed
         .definition()
         .map(Definition::spec)
-        .or(
-            () ->
-                observed.sites().stream()
-                    .flatMap(site -> site.copy().stream())
-                    .map(Copy::spec)
-                    .findFirst())
+        .or(() ->
+            observed.sites().stream()
+                .flatMap(site -> site.copy().stream())
+                .map(Copy::spec)
+                .findFirst())
         .filter(spec -> "Owner".equals(spec.vmPower()))
         .isPresent();
   }
@@ -134,17 +133,16 @@ public record IdleVms(GroupObservation observed) {
         ? observed.site(p.cluster()).stream()
             .flatMap(site -> site.member(p.name()).stream())
             .findFirst()
-            .<GroupEffect>map(
-                member ->
-                    new PatchVm(
-                        p.cluster(),
-                        p.name(),
-                        p.observed(),
-                        p.fencingToken(),
-                        p.power(),
-                        p.tolerates(),
-                        switchedBack(member),
-                        GroupEffect.Means.SPEC))
+            .<GroupEffect>map(member ->
+                new PatchVm(
+                    p.cluster(),
+                    p.name(),
+                    p.observed(),
+                    p.fencingToken(),
+                    p.power(),
+                    p.tolerates(),
+                    switchedBack(member),
+                    GroupEffect.Means.SPEC))
             .orElse(effect)
         : effect;
   }

@@ -103,13 +103,12 @@ public final class PowerPolicy {
   public boolean settledElsewhere(Ownership ownership) {
     return observed.sites().stream()
         .filter(Site::known)
-        .allMatch(
-            s ->
-                onSite(
-                        s,
-                        ownership.owner().isAt(s.cluster()) ? PowerAction.LEAVE : PowerAction.HOLD,
-                        ownership)
-                    .isEmpty());
+        .allMatch(s ->
+            onSite(
+                    s,
+                    ownership.owner().isAt(s.cluster()) ? PowerAction.LEAVE : PowerAction.HOLD,
+                    ownership)
+                .isEmpty());
   }
 
   /** The VMs at a site that are waiting to start or stop. */

@@ -53,9 +53,8 @@ final class RevisionPins {
         .filter(other -> !other.cluster().equals(site.cluster()))
         .flatMap(other -> other.member(vm).stream())
         .flatMap(member -> member.vm().stream())
-        .anyMatch(
-            namesake ->
-                namesake.revisionPins().stream().noneMatch(pin -> pin.field().equals(field)));
+        .anyMatch(namesake ->
+            namesake.revisionPins().stream().noneMatch(pin -> pin.field().equals(field)));
   }
 
   private RevisionPins() {}

@@ -44,22 +44,18 @@ public record Sides(GroupObservation observed) {
         site.known(),
         site.members().stream()
             .filter(m -> !left.contains(m.name()) && !unproven.contains(m.name()))
-            .map(
-                m ->
-                    new Vm(
-                        m.name(),
-                        m.vm().isPresent(),
-                        misplaced.includes(site, m) ? Power.DOWN : m.effectivePower(site),
-                        m.fencingToken(),
-                        site.fencedBy(m.name()),
-                        waiting.shown(m.name()),
-                        Optional.ofNullable(timeouts.get(m.name())),
-                        new Remains(m.hosts(), m.halted(), m.problem()),
-                        resting.isIntentionallyStopped(site, m),
-                        m.disks().stream()
-                            .filter(d -> d.pvc().isEmpty())
-                            .map(d -> d.claim())
-                            .toList()))
+            .map(m ->
+                new Vm(
+                    m.name(),
+                    m.vm().isPresent(),
+                    misplaced.includes(site, m) ? Power.DOWN : m.effectivePower(site),
+                    m.fencingToken(),
+                    site.fencedBy(m.name()),
+                    waiting.shown(m.name()),
+                    Optional.ofNullable(timeouts.get(m.name())),
+                    new Remains(m.hosts(), m.halted(), m.problem()),
+                    resting.isIntentionallyStopped(site, m),
+                    m.disks().stream().filter(d -> d.pvc().isEmpty()).map(d -> d.claim()).toList()))
             .toList(),
         desiredPower(site),
         false,

@@ -15,16 +15,11 @@ public final class SnapshotDisks {
 
   public static List<SwitchDisks> toSwitch(Site active, Ownership ownership) {
     return ownership.fromSnapshots().stream()
-        .flatMap(
-            wanted ->
-                active.member(wanted.virtualMachine()).flatMap(Member::vm).stream()
-                    .map(
-                        vm ->
-                            new SwitchDisks(
-                                active.cluster(),
-                                wanted.virtualMachine(),
-                                vm,
-                                lacking(vm, wanted))))
+        .flatMap(wanted ->
+            active.member(wanted.virtualMachine()).flatMap(Member::vm).stream()
+                .map(vm ->
+                    new SwitchDisks(
+                        active.cluster(), wanted.virtualMachine(), vm, lacking(vm, wanted))))
         .filter(effect -> !effect.restored().isEmpty())
         .toList();
   }

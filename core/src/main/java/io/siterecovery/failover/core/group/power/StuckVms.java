@@ -48,12 +48,11 @@ public final class StuckVms {
             .flatMap(site -> site.members().stream())
             .filter(
                 vm -> !excused.test(new Problem(Problem.Kind.LOCKED, new Problem.Vm(vm.name()))))
-            .flatMap(
-                member ->
-                    member.vm().map(VirtualMachineFact::lockedBy).stream()
-                        // A scheduled snapshot is abandoned when the failover begins.
-                        .filter(by -> !observed.snapshots().holds(by))
-                        .map(by -> by + " of VM " + member.name()))
+            .flatMap(member ->
+                member.vm().map(VirtualMachineFact::lockedBy).stream()
+                    // A scheduled snapshot is abandoned when the failover begins.
+                    .filter(by -> !observed.snapshots().holds(by))
+                    .map(by -> by + " of VM " + member.name()))
             .toList();
     return new StopObstacles(
         hosts,
@@ -66,10 +65,9 @@ public final class StuckVms {
         !hosts.isEmpty()
             && LostHosts.areConfirmedLost(observed.replication(), hosts.keySet(), observed.now()),
         hosts.keySet().stream()
-            .filter(
-                node ->
-                    observed.replication().ready().contains(node)
-                        || observed.replication().isConnectedTo(node, observed.now()))
+            .filter(node ->
+                observed.replication().ready().contains(node)
+                    || observed.replication().isConnectedTo(node, observed.now()))
             .collect(Collectors.toSet()));
   }
 
@@ -86,9 +84,8 @@ public final class StuckVms {
           .forEach(host -> hosts.computeIfAbsent(host, _ -> new TreeSet<>()).add(member.name()));
     }
     return site.members().stream()
-        .flatMap(
-            member ->
-                member.disks().stream().flatMap(disk -> left(member, disk, lost, observed.now())));
+        .flatMap(member ->
+            member.disks().stream().flatMap(disk -> left(member, disk, lost, observed.now())));
   }
 
   private static Stream<String> left(Member member, Disk disk, Set<String> lost, Instant now) {
@@ -96,17 +93,16 @@ public final class StuckVms {
     return disk.attachments().entrySet().stream()
         .filter(a -> !used.contains(a.getValue().node()))
         .filter(a -> !lost.contains(a.getValue().node()) && stays(member, a.getValue(), now))
-        .map(
-            a ->
-                "VolumeAttachment %s: disk %s of VM %s on host %s%s"
-                    .formatted(
-                        a.getKey(),
-                        disk.claim(),
-                        member.name(),
-                        a.getValue().node(),
-                        a.getValue().meta().deleting()
-                            ? ", being deleted since " + a.getValue().meta().deletedAt()
-                            : ""));
+        .map(a ->
+            "VolumeAttachment %s: disk %s of VM %s on host %s%s"
+                .formatted(
+                    a.getKey(),
+                    disk.claim(),
+                    member.name(),
+                    a.getValue().node(),
+                    a.getValue().meta().deleting()
+                        ? ", being deleted since " + a.getValue().meta().deletedAt()
+                        : ""));
   }
 
   /**

@@ -48,9 +48,8 @@ public record WaitingVms(Map<String, Set<String>> turns) {
       return this;
     }
     Map<String, Set<String>> more = new TreeMap<>(turns);
-    writers.forEach(
-        (vm, nodes) ->
-            more.put(vm, Set.of("the guest on " + String.join(", ", nodes) + " to stop")));
+    writers.forEach((vm, nodes) ->
+        more.put(vm, Set.of("the guest on " + String.join(", ", nodes) + " to stop")));
     return of(more, all(site, PowerSwitch::isOff));
   }
 

@@ -34,12 +34,11 @@ record DoubleRuns(GroupObservation observed) {
     runs.replaceAll(
         (vm, run) -> new DoubleRun(run.at(), run.restarted() || wasRestarted(vm, run.at())));
     now()
-        .forEach(
-            vm ->
-                runs.merge(
-                    vm,
-                    new DoubleRun(observed.now(), false),
-                    (old, fresh) -> old.restarted() ? fresh : old));
+        .forEach(vm ->
+            runs.merge(
+                vm,
+                new DoubleRun(observed.now(), false),
+                (old, fresh) -> old.restarted() ? fresh : old));
     return runs;
   }
 
@@ -60,16 +59,14 @@ record DoubleRuns(GroupObservation observed) {
     Set<String> vms = new TreeSet<>();
     new DoubleWriters(observed).all().forEach(writer -> vms.add(writer.vm()));
     active()
-        .ifPresent(
-            active ->
-                observed.sites().stream()
-                    .filter(site -> !site.cluster().equals(active.cluster()))
-                    .filter(Site::known)
-                    .forEach(
-                        standby ->
-                            standby.members().stream()
-                                .filter(vm -> runsTwice(active, standby, vm))
-                                .forEach(vm -> vms.add(vm.name()))));
+        .ifPresent(active ->
+            observed.sites().stream()
+                .filter(site -> !site.cluster().equals(active.cluster()))
+                .filter(Site::known)
+                .forEach(standby ->
+                    standby.members().stream()
+                        .filter(vm -> runsTwice(active, standby, vm))
+                        .forEach(vm -> vms.add(vm.name()))));
     return vms;
   }
 
@@ -84,20 +81,18 @@ record DoubleRuns(GroupObservation observed) {
     return member(active, there.name())
         .filter(
             here -> here.power() == Power.UP && EmergencyAftermath.canWrite(observed, active, here))
-        .filter(
-            here ->
-                EmergencyAftermath.canWrite(observed, standby, there)
-                    || startOf(there).isAfter(startOf(here)))
+        .filter(here ->
+            EmergencyAftermath.canWrite(observed, standby, there)
+                || startOf(there).isAfter(startOf(here)))
         .isPresent();
   }
 
   private boolean wasRestarted(String vm, Instant since) {
     return active()
-        .filter(
-            site ->
-                member(site, vm)
-                    .filter(here -> here.instance().isPresent() && !startOf(here).isAfter(since))
-                    .isEmpty())
+        .filter(site ->
+            member(site, vm)
+                .filter(here -> here.instance().isPresent() && !startOf(here).isAfter(since))
+                .isEmpty())
         .isPresent();
   }
 

@@ -93,24 +93,21 @@ record DoubleWriters(GroupObservation observed) {
     return site.member(vm).orElseThrow().disks().stream()
         .flatMap(disk -> disk.pv().map(PersistentVolumeFact::volumeHandle).stream())
         .map(VolumeHandle::of)
-        .flatMap(
-            volume ->
-                replication.reportsOf(volume.resource(), site.cluster()).stream()
-                    .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
-                    .filter(report -> EmergencyAftermath.takesWrites(report.state()))
-                    .map(report -> new Writer(volume, report)))
+        .flatMap(volume ->
+            replication.reportsOf(volume.resource(), site.cluster()).stream()
+                .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
+                .filter(report -> EmergencyAftermath.takesWrites(report.state()))
+                .map(report -> new Writer(volume, report)))
         .toList();
   }
 
   private static Optional<ClusterId> stoppingAt(List<Site> sites, String vm) {
     return sites.stream()
-        .filter(
-            site ->
-                site.member(vm)
-                    .filter(
-                        member ->
-                            member.halted() || (member.vm().isEmpty() && member.isTerminating()))
-                    .isPresent())
+        .filter(site ->
+            site.member(vm)
+                .filter(
+                    member -> member.halted() || (member.vm().isEmpty() && member.isTerminating()))
+                .isPresent())
         .map(Site::cluster)
         .findFirst();
   }

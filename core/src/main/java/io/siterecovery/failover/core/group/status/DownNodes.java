@@ -72,14 +72,13 @@ final class DownNodes {
     return observed
         .replication()
         .hosts()
-        .filter(
-            host ->
-                observed
-                    .site(host.cluster())
-                    .filter(Site::known)
-                    .map(site -> site.nodes().byName().get(host.node()))
-                    .filter(node -> node.ready() && node.taintKeys().contains(OutOfService.TAINT))
-                    .isPresent())
+        .filter(host ->
+            observed
+                .site(host.cluster())
+                .filter(Site::known)
+                .map(site -> site.nodes().byName().get(host.node()))
+                .filter(node -> node.ready() && node.taintKeys().contains(OutOfService.TAINT))
+                .isPresent())
         .toList();
   }
 
@@ -90,14 +89,13 @@ final class DownNodes {
   List<Replication.Host> drained() {
     return observed.replication().unreportedPeers().stream()
         .filter(host -> host.isAliveAt(observed.now()))
-        .filter(
-            host ->
-                observed
-                    .site(host.cluster())
-                    .filter(site -> site.known() && !isOfLinstor(site))
-                    .map(site -> site.nodes().byName().get(host.node()))
-                    .filter(NodeFact::unschedulable)
-                    .isPresent())
+        .filter(host ->
+            observed
+                .site(host.cluster())
+                .filter(site -> site.known() && !isOfLinstor(site))
+                .map(site -> site.nodes().byName().get(host.node()))
+                .filter(NodeFact::unschedulable)
+                .isPresent())
         .toList();
   }
 
@@ -114,17 +112,16 @@ final class DownNodes {
     List<Member> vms =
         site.members().stream()
             .filter(vm -> isActive && !notRecovered.contains(vm.name()))
-            .filter(
-                vm ->
-                    switch (availability.getOrDefault(vm.name(), Availability.STOPPED)) {
-                      // The taint removes a VM from its node, which stays the cause until it runs
-                      // again.
-                      case DOWN ->
-                          isOn(vm, node)
-                              || hasReplica(node, observed.replication().of(Set.of(vm.name())));
-                      case UNKNOWN -> isOn(vm, node);
-                      case RUNNING, CANNOT_WRITE, STOPPED -> false;
-                    })
+            .filter(vm ->
+                switch (availability.getOrDefault(vm.name(), Availability.STOPPED)) {
+                  // The taint removes a VM from its node, which stays the cause until it runs
+                  // again.
+                  case DOWN ->
+                      isOn(vm, node)
+                          || hasReplica(node, observed.replication().of(Set.of(vm.name())));
+                  case UNKNOWN -> isOn(vm, node);
+                  case RUNNING, CANNOT_WRITE, STOPPED -> false;
+                })
             .toList();
     return new DownNode(
         node,
@@ -166,19 +163,17 @@ final class DownNodes {
         .replication()
         .hosts()
         .filter(host -> host.cluster().equals(site.cluster()))
-        .forEach(
-            host -> {
-              if (host.heartbeat() instanceof Replication.Heartbeat.Received last
-                  && Freshness.REPORT.isAlive(last.appendedAt(), observed.now())) {
-                silent.remove(host.node());
-              } else {
-                silent.add(host.node());
-              }
-            });
-    silent.removeIf(
-        node ->
-            observed.replication().isConnectedTo(node, observed.now())
-                || !(isConfirmed(site, node) || hasLostLink(node)));
+        .forEach(host -> {
+          if (host.heartbeat() instanceof Replication.Heartbeat.Received last
+              && Freshness.REPORT.isAlive(last.appendedAt(), observed.now())) {
+            silent.remove(host.node());
+          } else {
+            silent.add(host.node());
+          }
+        });
+    silent.removeIf(node ->
+        observed.replication().isConnectedTo(node, observed.now())
+            || !(isConfirmed(site, node) || hasLostLink(node)));
     return silent;
   }
 
@@ -186,18 +181,14 @@ final class DownNodes {
   private boolean hasLostLink(String node) {
     return observed.replication().reports().stream()
         .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
-        .filter(
-            report ->
-                report.state().peers().stream()
-                    .anyMatch(
-                        peer ->
-                            peer.name().equals(node)
-                                && !peer.connection().is(ConnectionState.STAND_ALONE)))
-        .anyMatch(
-            report ->
-                observed.replication().reportsOf(report.state().resource()).stream()
-                    .filter(last -> last.node().equals(node))
-                    .allMatch(last -> last.isConnectedTo(report.node())));
+        .filter(report ->
+            report.state().peers().stream()
+                .anyMatch(peer ->
+                    peer.name().equals(node) && !peer.connection().is(ConnectionState.STAND_ALONE)))
+        .anyMatch(report ->
+            observed.replication().reportsOf(report.state().resource()).stream()
+                .filter(last -> last.node().equals(node))
+                .allMatch(last -> last.isConnectedTo(report.node())));
   }
 
   private static boolean isConfirmed(Site site, String node) {

@@ -76,9 +76,8 @@ public final class DryRunForecast {
       GroupObservation group) {
     Optional<Site> target = observed.target().flatMap(group::site);
     Optional<Site> source =
-        target.flatMap(
-            to ->
-                group.sites().stream().filter(s -> !s.cluster().equals(to.cluster())).findFirst());
+        target.flatMap(to ->
+            group.sites().stream().filter(s -> !s.cluster().equals(to.cluster())).findFirst());
     Optional<AcceptedFailover> requested = accepted(result);
     boolean complete = requested.filter(accepted -> accepted.notRecovered().isEmpty()).isPresent();
     // The dry run has ended, so the second evaluation waits for nothing either.
@@ -158,9 +157,8 @@ public final class DryRunForecast {
   private @Nullable List<String> disksLeftBehind(String vm) {
     List<String> disks =
         source.member(vm).stream()
-            .flatMap(
-                member ->
-                    Stream.concat(member.unlistedDisks().stream(), member.localDiscs().stream()))
+            .flatMap(member ->
+                Stream.concat(member.unlistedDisks().stream(), member.localDiscs().stream()))
             .distinct()
             .sorted()
             .limit(MAX_DISKS)

@@ -149,21 +149,15 @@ final class EmergencyAftermath {
   /** The user can save these writes only before the lost site connects again. */
   private String overwriteWarning() {
     return observed.replication().reports().stream()
-        .filter(
-            report ->
-                observed
-                    .activeSite()
-                    .filter(active -> !active.equals(report.cluster()))
-                    .isPresent())
-        .filter(
-            report ->
-                report.state().role().is(Role.PRIMARY)
-                    && !report.isCurrentAt(observed.now(), Freshness.REPORT))
+        .filter(report ->
+            observed.activeSite().filter(active -> !active.equals(report.cluster())).isPresent())
+        .filter(report ->
+            report.state().role().is(Role.PRIMARY)
+                && !report.isCurrentAt(observed.now(), Freshness.REPORT))
         .findFirst()
-        .map(
-            report ->
-                "when %s reconnects, DRBD will overwrite its unreplicated writes unless it detects a split brain. To keep them, snapshot the backing volumes there first"
-                    .formatted(report.cluster()))
+        .map(report ->
+            "when %s reconnects, DRBD will overwrite its unreplicated writes unless it detects a split brain. To keep them, snapshot the backing volumes there first"
+                .formatted(report.cluster()))
         .orElse("");
   }
 
@@ -264,10 +258,9 @@ final class EmergencyAftermath {
 
   static boolean canWrite(GroupObservation observed, Site site, Member member) {
     return observed.replication().reports().stream()
-        .filter(
-            report ->
-                report.cluster().equals(site.cluster())
-                    && report.isCurrentAt(observed.now(), Freshness.PROOF))
+        .filter(report ->
+            report.cluster().equals(site.cluster())
+                && report.isCurrentAt(observed.now(), Freshness.PROOF))
         .map(NodeReport::state)
         .filter(state -> observed.replication().vmsOf(state.resource()).contains(member.name()))
         .anyMatch(EmergencyAftermath::takesWrites);

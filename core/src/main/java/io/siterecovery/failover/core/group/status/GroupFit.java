@@ -57,10 +57,9 @@ public record GroupFit(GroupObservation observed) {
     return observed
         .site(target)
         .filter(Site::known)
-        .map(
-            site ->
-                StartCheck.of(site.nodes(), usage, List.of(starting(target)))
-                    .and(terminating(site), ignored()))
+        .map(site ->
+            StartCheck.of(site.nodes(), usage, List.of(starting(target)))
+                .and(terminating(site), ignored()))
         .orElse(StartCheck.CLEAR);
   }
 
@@ -78,11 +77,10 @@ public record GroupFit(GroupObservation observed) {
         .flatMap(site -> site.members().stream())
         .filter(vm -> vm.power() != Power.UP)
         .filter(startsAt(target))
-        .forEach(
-            vm ->
-                byVm.put(
-                    observed.group().namespace() + "/" + vm.name(),
-                    vm.disks().stream().flatMap(disk -> volume(disk, target).stream()).toList()));
+        .forEach(vm ->
+            byVm.put(
+                observed.group().namespace() + "/" + vm.name(),
+                vm.disks().stream().flatMap(disk -> volume(disk, target).stream()).toList()));
     byVm.values().removeIf(List::isEmpty);
     return byVm;
   }
@@ -93,16 +91,15 @@ public record GroupFit(GroupObservation observed) {
         .map(PersistentVolumeFact::volumeHandle)
         .map(VolumeHandle::of)
         .filter(VolumeHandle::isLinstorName)
-        .map(
-            handle ->
-                new Storage.Volume(
-                    observed.group().namespace(),
-                    disk.claim(),
-                    handle.resource(),
-                    observed.replication().reportsOf(handle.resource(), site).stream()
-                        .filter(report -> report.disk(handle.number()).isPresent())
-                        .map(NodeReport::node)
-                        .collect(Collectors.toSet())));
+        .map(handle ->
+            new Storage.Volume(
+                observed.group().namespace(),
+                disk.claim(),
+                handle.resource(),
+                observed.replication().reportsOf(handle.resource(), site).stream()
+                    .filter(report -> report.disk(handle.number()).isPresent())
+                    .map(NodeReport::node)
+                    .collect(Collectors.toSet())));
   }
 
   /** Why VMs that were told to start do not get their disks on the nodes of their pods. */
@@ -110,10 +107,9 @@ public record GroupFit(GroupObservation observed) {
     Site site = observed.site(target).orElseThrow();
     AttachCheck check = new AttachCheck(site.nodes(), storage);
     return site.members().stream()
-        .flatMap(
-            vm ->
-                vm.demand().stream()
-                    .flatMap(demand -> check.obstacles(demand, nodesOfPods(vm)).stream()))
+        .flatMap(vm ->
+            vm.demand().stream()
+                .flatMap(demand -> check.obstacles(demand, nodesOfPods(vm)).stream()))
         .toList();
   }
 
@@ -139,13 +135,12 @@ public record GroupFit(GroupObservation observed) {
     return target.members().stream()
         .filter(vm -> vm.isTerminating() && !down.contains(vm.name()))
         .filter(startsAt(target.cluster()))
-        .map(
-            vm ->
-                new Obstacle(
-                    observed.group().namespace(),
-                    vm.name(),
-                    Obstacle.Cause.VMI_TERMINATING,
-                    "the previous VMI is still terminating"))
+        .map(vm ->
+            new Obstacle(
+                observed.group().namespace(),
+                vm.name(),
+                Obstacle.Cause.VMI_TERMINATING,
+                "the previous VMI is still terminating"))
         .toList();
   }
 

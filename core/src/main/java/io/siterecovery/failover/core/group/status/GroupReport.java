@@ -221,9 +221,8 @@ public final class GroupReport {
 
   private List<String> emergencyRemarks(Optional<ClusterId> target) {
     List<String> remarks = new ArrayList<>(siteLoss.remarks(target));
-    target.ifPresent(
-        to ->
-            remarks.addAll(ReachableCondition.emergencyWarnings(observed, observed.otherThan(to))));
+    target.ifPresent(to ->
+        remarks.addAll(ReachableCondition.emergencyWarnings(observed, observed.otherThan(to))));
     return remarks;
   }
 
@@ -402,13 +401,10 @@ public final class GroupReport {
   private boolean awaitsNodeRecovery() {
     return downNodes.hasUnreadyNode()
         && validations.activeSite().stream()
-            .anyMatch(
-                site ->
-                    site.members().stream()
-                        .anyMatch(
-                            vm ->
-                                !vm.halted()
-                                    && availability.of(site, vm.name()) == Availability.DOWN));
+            .anyMatch(site ->
+                site.members().stream()
+                    .anyMatch(vm ->
+                        !vm.halted() && availability.of(site, vm.name()) == Availability.DOWN));
   }
 
   private @Nullable Instant reportedAt(@Nullable Instant stored) {
@@ -456,11 +452,10 @@ public final class GroupReport {
         downNodes.stillOutOfService(),
         downNodes.drained(),
         validations.activeSite().stream()
-            .flatMap(
-                site ->
-                    site.members().stream()
-                        .flatMap(
-                            member -> Validation.unprotectedDisks(observed, site, member).stream()))
+            .flatMap(site ->
+                site.members().stream()
+                    .flatMap(
+                        member -> Validation.unprotectedDisks(observed, site, member).stream()))
             .toList(),
         new DoubleWriters(observed).all(),
         TwoPrimaries.openAtStandby(observed),

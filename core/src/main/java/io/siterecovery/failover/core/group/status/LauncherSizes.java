@@ -69,10 +69,9 @@ final class LauncherSizes {
         .filter(Objects::nonNull)
         .findFirst()
         .filter(_ -> member.vm().isPresent())
-        .map(
-            pod ->
-                new Launcher(
-                    pod.memory(), pod.cpu(), pod.memoryLimit(), pod.cpuLimit(), digest(member)));
+        .map(pod ->
+            new Launcher(
+                pod.memory(), pod.cpu(), pod.memoryLimit(), pod.cpuLimit(), digest(member)));
   }
 
   private static PodSize size(Launcher pod) {

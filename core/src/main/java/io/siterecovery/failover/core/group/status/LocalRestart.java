@@ -39,15 +39,13 @@ record LocalRestart(GroupObservation observed, Site site, Set<String> down) {
         .flatMap(vm -> missingDisk(vm).stream())
         .findFirst()
         .or(() -> missingNode(vms))
-        .or(
-            () ->
-                vms.stream()
-                    .filter(LocalRestart::isUnschedulable)
-                    .findFirst()
-                    .map(
-                        vm ->
-                            "Kubernetes finds no node for VM %s on %s"
-                                .formatted(vm.name(), site.cluster())));
+        .or(() ->
+            vms.stream()
+                .filter(LocalRestart::isUnschedulable)
+                .findFirst()
+                .map(vm ->
+                    "Kubernetes finds no node for VM %s on %s"
+                        .formatted(vm.name(), site.cluster())));
   }
 
   private static boolean isUnschedulable(Member vm) {
@@ -69,15 +67,13 @@ record LocalRestart(GroupObservation observed, Site site, Set<String> down) {
     List<NodeReport> usable =
         reports.stream()
             .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
-            .filter(
-                report ->
-                    report
-                        .disk(volume.number())
-                        .filter(
-                            disk ->
-                                disk.disk().is(DiskState.UP_TO_DATE)
-                                    && !Boolean.FALSE.equals(disk.quorum()))
-                        .isPresent())
+            .filter(report ->
+                report
+                    .disk(volume.number())
+                    .filter(disk ->
+                        disk.disk().is(DiskState.UP_TO_DATE)
+                            && !Boolean.FALSE.equals(disk.quorum()))
+                    .isPresent())
             .toList();
     if (usable.isEmpty()) {
       return Optional.of(
@@ -99,10 +95,8 @@ record LocalRestart(GroupObservation observed, Site site, Set<String> down) {
     boolean complete =
         reports.stream()
             .filter(report -> down.contains(report.node()))
-            .allMatch(
-                last ->
-                    usable.stream()
-                        .anyMatch(other -> wasInSync(last, other.node(), volume.number())));
+            .allMatch(last ->
+                usable.stream().anyMatch(other -> wasInSync(last, other.node(), volume.number())));
     return complete
         ? Optional.empty()
         : Optional.of(
@@ -131,11 +125,10 @@ record LocalRestart(GroupObservation observed, Site site, Set<String> down) {
 
   private static boolean wasInSync(NodeReport last, String replica, int number) {
     return last.state().peers().stream()
-        .filter(
-            peer ->
-                peer.name().equals(replica)
-                    && peer.connection().is(ConnectionState.CONNECTED)
-                    && "C".equals(peer.protocol()))
+        .filter(peer ->
+            peer.name().equals(replica)
+                && peer.connection().is(ConnectionState.CONNECTED)
+                && "C".equals(peer.protocol()))
         .flatMap(peer -> peer.volumes().stream())
         .anyMatch(
             volume -> volume.volume() == number && volume.peerDisk().is(DiskState.UP_TO_DATE));

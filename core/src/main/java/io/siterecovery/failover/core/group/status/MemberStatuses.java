@@ -135,11 +135,10 @@ final class MemberStatuses {
       return volume.withStandby("Diverged", lastInSync);
     }
     return volume.withStandby(
-        lag.map(
-                behind ->
-                    !behind.interrupted()
-                        ? "Asynchronous"
-                        : outlook.isInterrupted() ? "Behind" : "Unknown")
+        lag.map(behind ->
+                !behind.interrupted()
+                    ? "Asynchronous"
+                    : outlook.isInterrupted() ? "Behind" : "Unknown")
             .orElse("InSync"),
         lastInSync);
   }
@@ -155,20 +154,18 @@ final class MemberStatuses {
     return member
         .takenBy()
         .map(other -> "belongs to protection group " + other)
-        .or(
-            () ->
-                member
-                    .vm()
-                    .filter(vm -> isInProgress(member, vm))
-                    .map(VirtualMachineFact::printableStatus)
-                    .filter(p -> !p.equals(state)))
-        .or(
-            () ->
-                member
-                    .instance()
-                    .filter(VirtualMachineInstanceFact::isRunning)
-                    .map(VirtualMachineInstanceFact::node)
-                    .flatMap(node -> replicas.remoteDisk(member.name(), node)))
+        .or(() ->
+            member
+                .vm()
+                .filter(vm -> isInProgress(member, vm))
+                .map(VirtualMachineFact::printableStatus)
+                .filter(p -> !p.equals(state)))
+        .or(() ->
+            member
+                .instance()
+                .filter(VirtualMachineInstanceFact::isRunning)
+                .map(VirtualMachineInstanceFact::node)
+                .flatMap(node -> replicas.remoteDisk(member.name(), node)))
         .orElse(null);
   }
 

@@ -49,17 +49,15 @@ final class OverrunPauses {
             .gather(Gatherers.windowFixed(MAX_RESOURCES_PER_COMMAND))
             .map(some -> new DrbdTool(String.join(" ", some)).resumeIo())
             .map(command -> Commands.drbdadmInSatellite(first.node(), command))
-            .map(
-                command ->
-                    "To resume the writes on %s, and give up any snapshot in progress, %s"
-                        .formatted(first.node(), Commands.runOn(first.cluster(), command)));
+            .map(command ->
+                "To resume the writes on %s, and give up any snapshot in progress, %s"
+                    .formatted(first.node(), Commands.runOn(first.cluster(), command)));
     Stream<String> ofOperator =
         resources.stream()
             .filter(OperatorModel::owns)
-            .map(
-                resource ->
-                    "To resume the writes, run in the drbd-operator-node pod of %s: %s"
-                        .formatted(first.node(), new DrbdTool(resource).resumeIo()));
+            .map(resource ->
+                "To resume the writes, run in the drbd-operator-node pod of %s: %s"
+                    .formatted(first.node(), new DrbdTool(resource).resumeIo()));
     return Stream.concat(ofLinstor, ofOperator);
   }
 

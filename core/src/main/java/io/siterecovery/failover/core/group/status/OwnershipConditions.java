@@ -99,13 +99,12 @@ record OwnershipConditions(GroupObservation observed) {
         ownership
             .flatMap(Ownership::pendingState)
             .map(Ownership.DesiredPower.STOPPED::equals)
-            .or(
-                () ->
-                    ownership
-                        .flatMap(o -> o.owner().home())
-                        .flatMap(observed::site)
-                        .flatMap(Site::copy)
-                        .map(copy -> "stopped".equals(copy.spec().desiredState())));
+            .or(() ->
+                ownership
+                    .flatMap(o -> o.owner().home())
+                    .flatMap(observed::site)
+                    .flatMap(Site::copy)
+                    .map(copy -> "stopped".equals(copy.spec().desiredState())));
     return stopped.orElseGet(() -> old.stream().anyMatch(c -> c.type().equals(STOPPED)))
         ? Optional.of(
             condition(

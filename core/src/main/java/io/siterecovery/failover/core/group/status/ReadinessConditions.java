@@ -138,10 +138,8 @@ record ReadinessConditions(
         .restrictions()
         .refusesFailovers()
         .map(why -> new Refusal("NotTakenOn", why))
-        .or(
-            () ->
-                SpecReconciliation.condition(observed)
-                    .map(c -> new Refusal("Contested", c.message())))
+        .or(() ->
+            SpecReconciliation.condition(observed).map(c -> new Refusal("Contested", c.message())))
         .or(this::doubleWriters)
         .or(new TerminatingReplicas(observed)::refusal);
   }
@@ -151,13 +149,12 @@ record ReadinessConditions(
     List<DoubleWriter> writers = new DoubleWriters(observed).all();
     return writers.stream()
         .findFirst()
-        .map(
-            first ->
-                new Refusal(
-                    "SplitBrainSuspected",
-                    "VMs are running at both sites on the same disk, which corrupts it",
-                    first.nextStep(observed.group().namespace()),
-                    writers.stream().map(DoubleWriter::vm).toList()));
+        .map(first ->
+            new Refusal(
+                "SplitBrainSuspected",
+                "VMs are running at both sites on the same disk, which corrupts it",
+                first.nextStep(observed.group().namespace()),
+                writers.stream().map(DoubleWriter::vm).toList()));
   }
 
   /** Remarks that a dry run reports in addition. */

@@ -92,13 +92,12 @@ public final class ReplicaRebuild {
     return observed
         .activeSite()
         .flatMap(observed::site)
-        .flatMap(
-            active ->
-                observed.sites().stream()
-                    .filter(site -> !site.cluster().equals(active.cluster()))
-                    .filter(site -> site.known() && site.replacement().isPresent())
-                    .findFirst()
-                    .flatMap(standby -> new ReplicaRebuild(observed, active, standby).report()));
+        .flatMap(active ->
+            observed.sites().stream()
+                .filter(site -> !site.cluster().equals(active.cluster()))
+                .filter(site -> site.known() && site.replacement().isPresent())
+                .findFirst()
+                .flatMap(standby -> new ReplicaRebuild(observed, active, standby).report()));
   }
 
   private Optional<Report> report() {
@@ -188,12 +187,11 @@ public final class ReplicaRebuild {
                 .flatMap(p -> lostPeers(p.resource()))
                 .map(Peer::name)
                 .sorted()
-                .map(
-                    node ->
-                        new ManualCommand(
-                            null,
-                            "linstor node lost " + node,
-                            new LinstorChange(LinstorChange.REMOVE_NODE, node, null, null))),
+                .map(node ->
+                    new ManualCommand(
+                        null,
+                        "linstor node lost " + node,
+                        new LinstorChange(LinstorChange.REMOVE_NODE, node, null, null))),
             ofLinstor.stream().filter(p -> p.stage() == Stage.MISSING).map(this::creation))
         .distinct()
         .toList();
@@ -209,10 +207,8 @@ public final class ReplicaRebuild {
         .flatMap(report -> report.state().peers().stream())
         .filter(peer -> !peer.connection().is(ConnectionState.CONNECTED))
         .filter(peer -> isPlain(peer.name()) && !present.contains(peer.name()))
-        .filter(
-            peer ->
-                nodes.contains(peer.name())
-                    || observed.replication().removed().contains(peer.name()));
+        .filter(peer ->
+            nodes.contains(peer.name()) || observed.replication().removed().contains(peer.name()));
   }
 
   private ManualCommand creation(Progress disk) {
@@ -276,10 +272,8 @@ public final class ReplicaRebuild {
 
   private boolean wasReported() {
     return active.copy().stream()
-        .flatMap(
-            copy ->
-                Objects.requireNonNullElse(copy.status().conditions(), List.<Condition>of())
-                    .stream())
+        .flatMap(copy ->
+            Objects.requireNonNullElse(copy.status().conditions(), List.<Condition>of()).stream())
         .anyMatch(condition -> condition.type().equals(CONDITION));
   }
 

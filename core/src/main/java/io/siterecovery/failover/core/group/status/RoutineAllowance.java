@@ -78,9 +78,8 @@ final class RoutineAllowance {
   boolean excuses(Problem problem) {
     return excusesAny
         && affecting(problem.subject())
-            .anyMatch(
-                subject ->
-                    causesOf(problem.kind()).stream().anyMatch(kind -> allows(kind, subject)));
+            .anyMatch(subject ->
+                causesOf(problem.kind()).stream().anyMatch(kind -> allows(kind, subject)));
   }
 
   private static List<Kind> causesOf(Problem.Kind problem) {
@@ -157,18 +156,15 @@ final class RoutineAllowance {
   private boolean isBroken(NodeReport report) {
     List<NodeReport> replicas = observed.replication().reportsOf(report.state().resource());
     return report.state().volumes().stream()
-            .anyMatch(
-                volume ->
-                    report.hasFailedDisk(volume.volume())
-                        || (report.hasDisk() && Boolean.FALSE.equals(volume.quorum())))
+            .anyMatch(volume ->
+                report.hasFailedDisk(volume.volume())
+                    || (report.hasDisk() && Boolean.FALSE.equals(volume.quorum())))
         || (report.hasDisk()
             && report.state().peers().stream()
                 .filter(peer -> !peer.connection().is(ConnectionState.CONNECTED))
-                .anyMatch(
-                    peer ->
-                        replicas.stream()
-                            .anyMatch(
-                                other -> other.node().equals(peer.name()) && other.hasDisk())));
+                .anyMatch(peer ->
+                    replicas.stream()
+                        .anyMatch(other -> other.node().equals(peer.name()) && other.hasDisk())));
   }
 
   private boolean isCurrent(NodeReport report) {

@@ -63,12 +63,11 @@ public final class SiteLossOutlook {
     return observed
         .activeSite()
         .flatMap(observed::site)
-        .flatMap(
-            active ->
-                observed.sites().stream()
-                    .filter(site -> !site.cluster().equals(active.cluster()))
-                    .findFirst()
-                    .map(other -> new SiteLossOutlook(observed, active, other)));
+        .flatMap(active ->
+            observed.sites().stream()
+                .filter(site -> !site.cluster().equals(active.cluster()))
+                .findFirst()
+                .map(other -> new SiteLossOutlook(observed, active, other)));
   }
 
   private SiteLossOutlook(GroupObservation observed, Site active, Site standby) {
@@ -172,15 +171,14 @@ public final class SiteLossOutlook {
     Map<String, String> caveats = new HashMap<>();
     emergency(_ -> false)
         .byVm()
-        .forEach(
-            (vm, forecast) -> {
-              if (forecast.outcome() != Emergency.UNATTENDED) {
-                caveats.put(
-                    vm,
-                    "%s if %s is lost (%.600s)"
-                        .formatted(caveat(forecast.outcome()), active.cluster(), forecast.why()));
-              }
-            });
+        .forEach((vm, forecast) -> {
+          if (forecast.outcome() != Emergency.UNATTENDED) {
+            caveats.put(
+                vm,
+                "%s if %s is lost (%.600s)"
+                    .formatted(caveat(forecast.outcome()), active.cluster(), forecast.why()));
+          }
+        });
     return caveats;
   }
 

@@ -50,9 +50,8 @@ record StartResources(GroupObservation observed) {
                     .map(VirtualMachineFact::lockedBy)
                     .map(by -> "wait for its " + by + " there")
                 : SwappedDisks.of(member).map(SwappedDisks::describe);
-        why.ifPresent(
-            text ->
-                found.add(lacking(member, "a usable VM %s (%s)".formatted(member.name(), text))));
+        why.ifPresent(text ->
+            found.add(lacking(member, "a usable VM %s (%s)".formatted(member.name(), text))));
       }
     }
     return found;
@@ -106,10 +105,9 @@ record StartResources(GroupObservation observed) {
         .filter(v -> v.vm().equals(member.name()) && v.pvc().equals(disk.claim()))
         .filter(v -> v.resource().isEmpty() || !v.handle().equals(handle))
         .findFirst()
-        .map(
-            v ->
-                "the correct volume for PVC %s (it refers to %s, but the VM's disk is %s)"
-                    .formatted(
-                        disk.claim(), handle, v.resource().isPresent() ? v.handle() : "unknown"));
+        .map(v ->
+            "the correct volume for PVC %s (it refers to %s, but the VM's disk is %s)"
+                .formatted(
+                    disk.claim(), handle, v.resource().isPresent() ? v.handle() : "unknown"));
   }
 }

@@ -30,14 +30,12 @@ record StorageSetup(GroupObservation observed) {
     reports.forEach(report -> sites.put(report.node(), report.cluster()));
     Set<String> protocols =
         reports.stream()
-            .flatMap(
-                report ->
-                    report.state().peers().stream()
-                        .filter(
-                            peer ->
-                                !sites
-                                    .getOrDefault(peer.name(), report.cluster())
-                                    .equals(report.cluster())))
+            .flatMap(report ->
+                report.state().peers().stream()
+                    .filter(peer ->
+                        !sites
+                            .getOrDefault(peer.name(), report.cluster())
+                            .equals(report.cluster())))
             .flatMap(peer -> Stream.ofNullable(peer.protocol()))
             .collect(Collectors.toSet());
     return protocols.isEmpty()
@@ -56,13 +54,10 @@ record StorageSetup(GroupObservation observed) {
         .map(ConsistencyGroup::labeledInVain)
         .filter(pvcs -> !pvcs.isEmpty())
         .limit(UserText.MAX_NAMED)
-        .map(
-            pvcs ->
-                "%s: the PVCs %s are separate DRBD resources, although they have the label %s. Copy them into a consistency group as docs/guides/consistency-groups.md describes, or remove the label"
-                    .formatted(
-                        observed.group(),
-                        UserText.names(pvcs, pvc -> pvc),
-                        ConsistencyGroups.LABEL));
+        .map(pvcs ->
+            "%s: the PVCs %s are separate DRBD resources, although they have the label %s. Copy them into a consistency group as docs/guides/consistency-groups.md describes, or remove the label"
+                .formatted(
+                    observed.group(), UserText.names(pvcs, pvc -> pvc), ConsistencyGroups.LABEL));
   }
 
   /** The group's request overrides its deployment's. */
@@ -72,21 +67,18 @@ record StorageSetup(GroupObservation observed) {
             .definition()
             .map(definition -> definition.spec().replicationPolicy())
             .map(ProtectionGroupSpec.ReplicationPolicy::type)
-            .or(
-                () ->
-                    observed
-                        .restrictions()
-                        .protocol()
-                        .map(protocol -> protocol.equals("C") ? SYNCHRONOUS : ASYNCHRONOUS));
+            .or(() ->
+                observed
+                    .restrictions()
+                    .protocol()
+                    .map(protocol -> protocol.equals("C") ? SYNCHRONOUS : ASYNCHRONOUS));
     return replication()
-        .flatMap(
-            runs ->
-                asked
-                    .filter(wanted -> !wanted.equals(runs))
-                    .map(
-                        wanted ->
-                            "%s: %s replication was asked for, but DRBD's is %s. Change the protocol of its disks, or set spec.replicationPolicy.type to %3$s"
-                                .formatted(observed.group(), wanted, runs)));
+        .flatMap(runs ->
+            asked
+                .filter(wanted -> !wanted.equals(runs))
+                .map(wanted ->
+                    "%s: %s replication was asked for, but DRBD's is %s. Change the protocol of its disks, or set spec.replicationPolicy.type to %3$s"
+                        .formatted(observed.group(), wanted, runs)));
   }
 
   /** The settings with which LINSTOR can lose data of the group, each with its fix. */
@@ -97,17 +89,15 @@ record StorageSetup(GroupObservation observed) {
   /** A corrected class protects only the disks that are created from then on. */
   private Stream<String> ofOlderDisks() {
     return observed.replication().volumes().stream()
-        .flatMap(
-            volume ->
-                volume.resource().filter(observed.unforcedSyncs()::contains).stream()
-                    .map(
-                        resource ->
-                            "PVC %s/%s can come back empty from any restore but pgctl's, because its resource %s lacks %s. Mark it as \"Protect existing disks\" in docs/install/linstor.md describes"
-                                .formatted(
-                                    observed.group().namespace(),
-                                    volume.pvc(),
-                                    resource,
-                                    LinstorProperties.FORCED_SYNC)))
+        .flatMap(volume ->
+            volume.resource().filter(observed.unforcedSyncs()::contains).stream()
+                .map(resource ->
+                    "PVC %s/%s can come back empty from any restore but pgctl's, because its resource %s lacks %s. Mark it as \"Protect existing disks\" in docs/install/linstor.md describes"
+                        .formatted(
+                            observed.group().namespace(),
+                            volume.pvc(),
+                            resource,
+                            LinstorProperties.FORCED_SYNC)))
         .distinct();
   }
 
@@ -116,18 +106,14 @@ record StorageSetup(GroupObservation observed) {
         .flatMap(site -> site.members().stream())
         .flatMap(member -> member.disks().stream())
         .filter(disk -> !disk.isOfDrbdOperator())
-        .flatMap(
-            disk ->
-                disk.storageClass().filter(ReplicaPlacement::spans).stream()
-                    .flatMap(
-                        storage ->
-                            LinstorProperties.advice(
-                                String.valueOf(
-                                    disk.pvc()
-                                        .map(PersistentVolumeClaimFact::storageClass)
-                                        .orElse("")),
-                                storage.parameters())
-                                .stream()))
+        .flatMap(disk ->
+            disk.storageClass().filter(ReplicaPlacement::spans).stream()
+                .flatMap(storage ->
+                    LinstorProperties.advice(
+                        String.valueOf(
+                            disk.pvc().map(PersistentVolumeClaimFact::storageClass).orElse("")),
+                        storage.parameters())
+                        .stream()))
         .distinct();
   }
 }

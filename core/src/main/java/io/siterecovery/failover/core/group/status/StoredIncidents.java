@@ -32,23 +32,19 @@ record StoredIncidents(GroupObservation observed) {
             Comparator.comparing(DoubleRun::at).thenComparing(DoubleRun::restarted));
     statuses()
         .flatMap(StoredIncidents::members)
-        .forEach(
-            vm ->
-                Optional.ofNullable(vm.ranAtBothSites())
-                    .ifPresent(run -> runs.merge(vm.name(), run, latest)));
+        .forEach(vm ->
+            Optional.ofNullable(vm.ranAtBothSites())
+                .ifPresent(run -> runs.merge(vm.name(), run, latest)));
     ofFormat9("RanAtBothSites")
-        .forEach(
-            old ->
-                names(old)
-                    .forEach(
-                        vm ->
-                            runs.merge(
-                                vm,
-                                new DoubleRun(
-                                    Objects.requireNonNullElse(
-                                        old.lastTransitionTime(), observed.now()),
-                                    false),
-                                latest)));
+        .forEach(old ->
+            names(old)
+                .forEach(vm ->
+                    runs.merge(
+                        vm,
+                        new DoubleRun(
+                            Objects.requireNonNullElse(old.lastTransitionTime(), observed.now()),
+                            false),
+                        latest)));
     doubleWriters().forEach(vm -> runs.putIfAbsent(vm, new DoubleRun(observed.now(), false)));
     return runs;
   }
@@ -59,9 +55,8 @@ record StoredIncidents(GroupObservation observed) {
         .flatMap(status -> Stream.ofNullable(status.findings()))
         .flatMap(List::stream)
         .filter(finding -> finding.reason().equals(EmergencyAftermath.SPLIT_BRAIN))
-        .flatMap(
-            finding ->
-                finding.subjects().stream().filter(subject -> !subject.equals(finding.about())))
+        .flatMap(finding ->
+            finding.subjects().stream().filter(subject -> !subject.equals(finding.about())))
         .map(Finding.Subject::name);
   }
 
@@ -70,10 +65,8 @@ record StoredIncidents(GroupObservation observed) {
     Map<String, String> sites = new TreeMap<>();
     statuses()
         .flatMap(StoredIncidents::members)
-        .forEach(
-            vm ->
-                Optional.ofNullable(vm.ranElsewhereOn())
-                    .ifPresent(site -> sites.put(vm.name(), site)));
+        .forEach(vm ->
+            Optional.ofNullable(vm.ranElsewhereOn()).ifPresent(site -> sites.put(vm.name(), site)));
     ofFormat9("RanElsewhere")
         .flatMap(StoredIncidents::names)
         .map(entry -> entry.split(" on ", 2))

@@ -19,9 +19,8 @@ record TerminatingReplicas(GroupObservation observed) {
   /** Only for a planned failover, because in an emergency the replica may be the last one. */
   Optional<Refusal> refusal() {
     return observed.sites().stream()
-        .filter(
-            site ->
-                observed.activeSite().filter(active -> !active.equals(site.cluster())).isPresent())
+        .filter(site ->
+            observed.activeSite().filter(active -> !active.equals(site.cluster())).isPresent())
         .flatMap(TerminatingReplicas::at)
         .findFirst()
         .map(text -> new Refusal("TargetTerminating", text));

@@ -63,12 +63,11 @@ public final class TestHistory {
     return observed
         .past()
         .estimate()
-        .or(
-            () ->
-                last()
-                    .map(LastTest::recoverySeconds)
-                    .map(seconds -> Math.max(1, seconds))
-                    .map(seconds -> new Estimate(seconds, seconds, 1, Estimate.TEST)));
+        .or(() ->
+            last()
+                .map(LastTest::recoverySeconds)
+                .map(seconds -> Math.max(1, seconds))
+                .map(seconds -> new Estimate(seconds, seconds, 1, Estimate.TEST)));
   }
 
   /** The condition {@code Tested}; empty for groups that were never tested and have no schedule. */

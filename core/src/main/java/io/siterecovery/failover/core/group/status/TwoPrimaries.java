@@ -28,12 +28,11 @@ final class TwoPrimaries {
    */
   static List<String> remarks(GroupObservation observed) {
     return observed.activeSite().stream()
-        .flatMap(
-            activeSite ->
-                observed.sites().stream()
-                    .filter(site -> !site.cluster().equals(activeSite))
-                    .filter(TwoPrimaries::isFencedReactively)
-                    .flatMap(site -> remark(observed, activeSite, site).stream()))
+        .flatMap(activeSite ->
+            observed.sites().stream()
+                .filter(site -> !site.cluster().equals(activeSite))
+                .filter(TwoPrimaries::isFencedReactively)
+                .flatMap(site -> remark(observed, activeSite, site).stream()))
         .toList();
   }
 
@@ -43,21 +42,19 @@ final class TwoPrimaries {
    */
   static List<String> openAtStandby(GroupObservation observed) {
     return observed.activeSite().stream()
-        .flatMap(
-            active ->
-                observed.replication().reports().stream()
-                    .filter(report -> !report.cluster().equals(active)))
+        .flatMap(active ->
+            observed.replication().reports().stream()
+                .filter(report -> !report.cluster().equals(active)))
         .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
         .filter(TwoPrimaries::isSecondPrimary)
-        .map(
-            report ->
-                "%s is open on %s. To find the pod, %s"
-                    .formatted(
-                        observed.replication().disksOf(report.state().resource()),
-                        report.node(),
-                        Commands.runOn(
-                            report.cluster(),
-                            Commands.listPods(observed.group().namespace(), report.node()))))
+        .map(report ->
+            "%s is open on %s. To find the pod, %s"
+                .formatted(
+                    observed.replication().disksOf(report.state().resource()),
+                    report.node(),
+                    Commands.runOn(
+                        report.cluster(),
+                        Commands.listPods(observed.group().namespace(), report.node()))))
         .toList();
   }
 

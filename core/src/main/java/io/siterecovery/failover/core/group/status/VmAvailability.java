@@ -106,15 +106,13 @@ final class VmAvailability {
     return nodes
         .hostOf(site, member)
         .map(node -> "its node " + node + " is down")
-        .or(
-            () ->
-                writeObstacle(site.cluster(), member.name())
-                    .map(
-                        why ->
-                            why
-                                + pause(member)
-                                    .map(reason -> ", and " + described(member, reason))
-                                    .orElse("")))
+        .or(() ->
+            writeObstacle(site.cluster(), member.name())
+                .map(why ->
+                    why
+                        + pause(member)
+                            .map(reason -> ", and " + described(member, reason))
+                            .orElse("")))
         .or(() -> pause(member).map(reason -> described(member, reason)));
   }
 
@@ -149,10 +147,9 @@ final class VmAvailability {
 
   private static Optional<String> obstacle(DrbdResourceState state) {
     return fault(state)
-        .or(
-            () ->
-                Optional.of("has suspended I/O (user), as for a snapshot")
-                    .filter(_ -> isSuspendedByUser(state)));
+        .or(() ->
+            Optional.of("has suspended I/O (user), as for a snapshot")
+                .filter(_ -> isSuspendedByUser(state)));
   }
 
   private static boolean isSuspendedByUser(DrbdResourceState state) {
@@ -171,15 +168,13 @@ final class VmAvailability {
     }
     boolean hasData =
         state.volumes().stream()
-            .allMatch(
-                volume ->
-                    volume.disk().is(DiskState.UP_TO_DATE)
-                        || state.peers().stream()
-                            .flatMap(peer -> peer.volumes().stream())
-                            .anyMatch(
-                                peer ->
-                                    peer.volume() == volume.volume()
-                                        && peer.peerDisk().is(DiskState.UP_TO_DATE)));
+            .allMatch(volume ->
+                volume.disk().is(DiskState.UP_TO_DATE)
+                    || state.peers().stream()
+                        .flatMap(peer -> peer.volumes().stream())
+                        .anyMatch(peer ->
+                            peer.volume() == volume.volume()
+                                && peer.peerDisk().is(DiskState.UP_TO_DATE)));
     return hasData ? Optional.empty() : Optional.of("reaches no up-to-date replica");
   }
 
@@ -187,13 +182,11 @@ final class VmAvailability {
   private boolean isReported(Site home, Member member, String resource) {
     Set<String> hosts = member.guestHosts();
     return current(home.cluster(), resource)
-        .anyMatch(
-            report ->
-                hosts.contains(report.node())
-                    || report.isInUse()
-                    || report.state().peers().stream()
-                        .anyMatch(
-                            peer -> hosts.contains(peer.name()) && peer.role().is(Role.PRIMARY)));
+        .anyMatch(report ->
+            hosts.contains(report.node())
+                || report.isInUse()
+                || report.state().peers().stream()
+                    .anyMatch(peer -> hosts.contains(peer.name()) && peer.role().is(Role.PRIMARY)));
   }
 
   private boolean isStoppedOnPurpose(Site home, Member member) {
@@ -205,20 +198,17 @@ final class VmAvailability {
     boolean failingOver =
         observed
             .ownership()
-            .filter(
-                o ->
-                    o.ownership().lock().isPresent()
-                        || o.ownership().owner() instanceof Owner.Moving)
+            .filter(o ->
+                o.ownership().lock().isPresent() || o.ownership().owner() instanceof Owner.Moving)
             .isPresent();
     return idle.isIntentionallyStopped(home, member)
         || (!failingOver
             && (idle.neverRan(home, member)
                 || observed
                     .specAt(home)
-                    .filter(
-                        spec ->
-                            "stopped".equals(spec.desiredState())
-                                || (Boolean.TRUE.equals(spec.paused()) && member.halted()))
+                    .filter(spec ->
+                        "stopped".equals(spec.desiredState())
+                            || (Boolean.TRUE.equals(spec.paused()) && member.halted()))
                     .isPresent()));
   }
 

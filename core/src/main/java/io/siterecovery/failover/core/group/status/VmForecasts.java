@@ -45,12 +45,11 @@ final class VmForecasts<O extends Enum<O>> {
    */
   String summary(Function<O, String> predicate) {
     Map<O, Map<String, List<String>>> outcomes = new TreeMap<>(Comparator.reverseOrder());
-    byVm.forEach(
-        (vm, forecast) ->
-            outcomes
-                .computeIfAbsent(forecast.outcome(), _ -> new TreeMap<>())
-                .computeIfAbsent(forecast.why(), _ -> new ArrayList<>())
-                .add(vm));
+    byVm.forEach((vm, forecast) ->
+        outcomes
+            .computeIfAbsent(forecast.outcome(), _ -> new TreeMap<>())
+            .computeIfAbsent(forecast.why(), _ -> new ArrayList<>())
+            .add(vm));
     return outcomes.entrySet().stream()
         .map(outcome -> sentence(predicate.apply(outcome.getKey()), outcome.getValue()))
         .collect(Collectors.joining(". "));

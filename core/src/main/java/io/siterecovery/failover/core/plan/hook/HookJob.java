@@ -167,9 +167,8 @@ public final class HookJob {
     context.put("ATTEMPT", Integer.toString(start.attempt()));
     context.put("IDEMPOTENCY_KEY", run.meta().uid() + "/" + hook.name());
     ArrayNode env = JsonNodeFactory.instance.arrayNode();
-    context.forEach(
-        (name, value) ->
-            env.addObject().put("name", "RECOVERY_" + name).put("value", value.replace("$", "$$")));
+    context.forEach((name, value) ->
+        env.addObject().put("name", "RECOVERY_" + name).put("value", value.replace("$", "$$")));
     container
         .path("env")
         .valueStream()

@@ -31,25 +31,22 @@ public record HookTraffic(Hook hook, List<NetworkPolicy> policies) {
     String type = Hook.type(hook.step());
     JsonNode pod = PodSelection.labelsOfHook(type);
     return blocking(pod, NetworkPolicy.EGRESS, this::mayOpenPort)
-        .or(
-            () ->
-                vm.map(PodSelection::labelsOf)
-                    .flatMap(
-                        labels ->
-                            blocking(
-                                labels,
-                                NetworkPolicy.INGRESS,
-                                rule -> mayOpenPort(rule) && mayAdmit(rule, pod))))
-        .map(
-            policy ->
-                "NetworkPolicy %s/%s on %s blocks step %s. Allow the pods with the label %s=%s, as deploy/hooks/network-policy.yaml does"
-                    .formatted(
-                        Hook.object(hook.step()).namespace(),
-                        policy.name(),
-                        site,
-                        hook.step().name(),
-                        ApiGroups.HOOK_LABEL,
-                        type))
+        .or(() ->
+            vm.map(PodSelection::labelsOf)
+                .flatMap(labels ->
+                    blocking(
+                        labels,
+                        NetworkPolicy.INGRESS,
+                        rule -> mayOpenPort(rule) && mayAdmit(rule, pod))))
+        .map(policy ->
+            "NetworkPolicy %s/%s on %s blocks step %s. Allow the pods with the label %s=%s, as deploy/hooks/network-policy.yaml does"
+                .formatted(
+                    Hook.object(hook.step()).namespace(),
+                    policy.name(),
+                    site,
+                    hook.step().name(),
+                    ApiGroups.HOOK_LABEL,
+                    type))
         .map(Steps::shortened);
   }
 

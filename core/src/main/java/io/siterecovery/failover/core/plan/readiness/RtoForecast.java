@@ -126,12 +126,11 @@ final class RtoForecast {
             TYPES.get(
                 steps.stream().mapToInt(step -> TYPES.indexOf(step.type())).max().orElseThrow()),
             sequence.stream()
-                .map(
-                    parallel ->
-                        parallel.stream()
-                            .max(Comparator.comparingDouble(RtoForecast::mean))
-                            .orElseThrow()
-                            .step())
+                .map(parallel ->
+                    parallel.stream()
+                        .max(Comparator.comparingDouble(RtoForecast::mean))
+                        .orElseThrow()
+                        .step())
                 .toList()));
   }
 

@@ -45,27 +45,24 @@ final class StepHistory {
       if (finishedAt(run).isAfter(until)) {
         until = finishedAt(run);
         durations(run)
-            .forEach(
-                (step, took) ->
-                    millis
-                        .computeIfAbsent(new Key(step, run.type()), _ -> new ArrayList<>())
-                        .add(took.toMillis()));
+            .forEach((step, took) ->
+                millis
+                    .computeIfAbsent(new Key(step, run.type()), _ -> new ArrayList<>())
+                    .add(took.toMillis()));
       }
     }
     List<Samples> kept = new ArrayList<>();
-    millis.forEach(
-        (key, all) -> {
-          if (steps.contains(key.step())) {
-            kept.add(
-                new Samples(
-                    key.step(),
-                    key.type(),
-                    List.copyOf(
-                        all.subList(
-                            Math.max(0, all.size() - RecoveryPlanStatus.MAX_SAMPLES),
-                            all.size()))));
-          }
-        });
+    millis.forEach((key, all) -> {
+      if (steps.contains(key.step())) {
+        kept.add(
+            new Samples(
+                key.step(),
+                key.type(),
+                List.copyOf(
+                    all.subList(
+                        Math.max(0, all.size() - RecoveryPlanStatus.MAX_SAMPLES), all.size()))));
+      }
+    });
     return until.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(new History(until, kept));
   }
 

@@ -48,16 +48,15 @@ public record HookChecks(
   public List<String> namespaceProblems(RecoveryPlanSpec plan) {
     List<String> problems = new ArrayList<>();
     namespacesOf(plan)
-        .forEach(
-            (field, names) -> {
-              for (String name : names) {
-                if (namespaces.containsKey(name)) {
-                  problems.add(
-                      "%s: namespace %s %s. Correct the name, or remove it"
-                          .formatted(field, name, namespaces.get(name)));
-                }
-              }
-            });
+        .forEach((field, names) -> {
+          for (String name : names) {
+            if (namespaces.containsKey(name)) {
+              problems.add(
+                  "%s: namespace %s %s. Correct the name, or remove it"
+                      .formatted(field, name, namespaces.get(name)));
+            }
+          }
+        });
     return problems;
   }
 
@@ -69,11 +68,10 @@ public record HookChecks(
   public List<String> problems(
       RecoveryPlanSpec plan, RecoveryPlanSpec resolved, Inventory inventory) {
     return inventory.sites().stream()
-        .flatMap(
-            target ->
-                problems(
-                    plan, resolved, target, inventory, step -> inventory.allowsTarget(step, target))
-                    .stream())
+        .flatMap(target ->
+            problems(
+                plan, resolved, target, inventory, step -> inventory.allowsTarget(step, target))
+                .stream())
         .distinct()
         .toList();
   }
@@ -86,12 +84,10 @@ public record HookChecks(
       Predicate<Step> applies) {
     return Hook.of(plan).stream()
         .filter(hook -> applies.test(hook.step()))
-        .flatMap(
-            hook ->
-                objection(
-                    hook.step(), hook.atSource() ? inventory.otherThan(target) : target, resolved)
-                    .map(why -> hook.field() + ": " + why)
-                    .stream())
+        .flatMap(hook ->
+            objection(hook.step(), hook.atSource() ? inventory.otherThan(target) : target, resolved)
+                .map(why -> hook.field() + ": " + why)
+                .stream())
         .toList();
   }
 
@@ -105,10 +101,8 @@ public record HookChecks(
         groupOf
             .apply(vm)
             .map(group -> new GroupRef(group.namespace(), group.name()))
-            .filter(
-                group ->
-                    resolved.stages().stream()
-                        .anyMatch(stage -> stage.namedGroups().contains(group)))
+            .filter(group ->
+                resolved.stages().stream().anyMatch(stage -> stage.namedGroups().contains(group)))
             .isPresent();
     return isMember
         ? Optional.empty()

@@ -121,19 +121,17 @@ public final class PlanResolver {
     inventory.groups().stream()
         .filter(group -> group.sites().contains(from))
         .sorted(Comparator.comparing(group -> group.id().toString()))
-        .forEach(
-            group ->
-                byPriority
-                    .computeIfAbsent(group.priority(), _ -> new ArrayList<>())
-                    .add(ref(group.id())));
+        .forEach(group ->
+            byPriority
+                .computeIfAbsent(group.priority(), _ -> new ArrayList<>())
+                .add(ref(group.id())));
     List<Stage> stages = new ArrayList<>();
-    byPriority.forEach(
-        (priority, groups) ->
-            stages.add(
-                RecoveryPlanSpecStageBuilder.builder()
-                    .name("priority-" + priority)
-                    .groups(groups)
-                    .build()));
+    byPriority.forEach((priority, groups) ->
+        stages.add(
+            RecoveryPlanSpecStageBuilder.builder()
+                .name("priority-" + priority)
+                .groups(groups)
+                .build()));
     Resolution all =
         new Resolution(RecoveryPlanSpecBuilder.builder().stages(stages).build(), List.of());
     if (stages.isEmpty()) {

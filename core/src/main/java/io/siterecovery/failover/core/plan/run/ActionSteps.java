@@ -70,11 +70,8 @@ final class ActionSteps {
 
   List<Step> running() {
     return draft.steps().stream()
-        .filter(
-            step ->
-                !step.isGroup()
-                    && !Steps.isReachableStep(step)
-                    && step.state() == StepState.RUNNING)
+        .filter(step ->
+            !step.isGroup() && !Steps.isReachableStep(step) && step.state() == StepState.RUNNING)
         .toList();
   }
 

@@ -36,10 +36,9 @@ final class Approvals {
   /** With {@code notRequester} and an unknown requester, any user might be the requester. */
   static List<String> approvers(Approval approval, Optional<String> requester) {
     return approval.users().stream()
-        .filter(
-            user ->
-                !excludesRequester(approval)
-                    || requester.filter(other -> !other.equals(user)).isPresent())
+        .filter(user ->
+            !excludesRequester(approval)
+                || requester.filter(other -> !other.equals(user)).isPresent())
         .toList();
   }
 

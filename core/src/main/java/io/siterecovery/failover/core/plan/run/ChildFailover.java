@@ -71,13 +71,12 @@ public record ChildFailover(CustomResourceFact fact) {
    */
   static Duration longestRun(RecoveryPlanSpec plan) {
     return plan.steps()
-        .map(
-            step ->
-                step.approval() != null
-                    ? Duration.ofSeconds(
-                        Objects.requireNonNullElse(step.approval().expectedSeconds(), 0))
-                    : Hook.deadline(step)
-                        .multipliedBy(1L + Objects.requireNonNullElse(step.retries(), 0)))
+        .map(step ->
+            step.approval() != null
+                ? Duration.ofSeconds(
+                    Objects.requireNonNullElse(step.approval().expectedSeconds(), 0))
+                : Hook.deadline(step)
+                    .multipliedBy(1L + Objects.requireNonNullElse(step.retries(), 0)))
         .reduce(
             FailoverTimeouts.DEFAULT.start().multipliedBy(plan.stages().size()), Duration::plus);
   }
@@ -171,10 +170,8 @@ public record ChildFailover(CustomResourceFact fact) {
     return fact.status()
         .path("conditions")
         .valueStream()
-        .filter(
-            c ->
-                c.path("type").asText().equals(condition)
-                    && c.path("status").asText().equals("True"))
+        .filter(c ->
+            c.path("type").asText().equals(condition) && c.path("status").asText().equals("True"))
         .findFirst();
   }
 }

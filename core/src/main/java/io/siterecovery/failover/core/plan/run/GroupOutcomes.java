@@ -158,13 +158,12 @@ final class GroupOutcomes {
     return orEmpty(status.conditions()).stream()
         .filter(condition -> condition.type().equals("SafetyOverridden"))
         .map(Condition::reason)
-        .flatMap(
-            reason ->
-                switch (String.valueOf(reason)) {
-                  case "Confirmed" -> Stream.of(Confirmation.USER);
-                  case "OutOfService" -> Stream.of(Confirmation.OUT_OF_SERVICE_TAINT);
-                  default -> Stream.empty();
-                })
+        .flatMap(reason ->
+            switch (String.valueOf(reason)) {
+              case "Confirmed" -> Stream.of(Confirmation.USER);
+              case "OutOfService" -> Stream.of(Confirmation.OUT_OF_SERVICE_TAINT);
+              default -> Stream.empty();
+            })
         .findFirst();
   }
 

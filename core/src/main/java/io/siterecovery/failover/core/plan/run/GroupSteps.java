@@ -162,12 +162,11 @@ final class GroupSteps implements StageSteps {
     draft.groups(stage).stream().filter(GroupSteps::isActive).forEach(this::cancel);
     return draft.groups(stage).stream()
         .filter(GroupSteps::isActive)
-        .allMatch(
-            step ->
-                child(step)
-                    .flatMap(ChildFailover::abandonedStopAt)
-                    .filter(since -> draft.now.isAfter(since.plus(TO_GO_DOWN)))
-                    .isPresent());
+        .allMatch(step ->
+            child(step)
+                .flatMap(ChildFailover::abandonedStopAt)
+                .filter(since -> draft.now.isAfter(since.plus(TO_GO_DOWN)))
+                .isPresent());
   }
 
   /** The groups whose Failovers have not ended, each with what it waits for. */
@@ -226,10 +225,9 @@ final class GroupSteps implements StageSteps {
   @Override
   public List<Step> notRecovered() {
     return draft.groups().stream()
-        .filter(
-            step ->
-                step.state() != StepState.SUCCEEDED
-                    || (step.overtakenBy() == null && !group(step).isAt(run.target())))
+        .filter(step ->
+            step.state() != StepState.SUCCEEDED
+                || (step.overtakenBy() == null && !group(step).isAt(run.target())))
         .toList();
   }
 

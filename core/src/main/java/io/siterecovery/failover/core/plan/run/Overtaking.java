@@ -30,13 +30,10 @@ record Overtaking(RunDraft draft, RunObservation observed, GroupSteps groups) {
           group.activeSite().isPresent() && !group.busy() && !contested.contains(step.name());
       group
           .owned()
-          .filter(
-              owned ->
-                  step.epoch() == null
-                      ? atRest || isOwn(step, owned)
-                      : isOwn(step, owned)
-                          && step.overtakenBy() == null
-                          && !GroupSteps.isActive(step))
+          .filter(owned ->
+              step.epoch() == null
+                  ? atRest || isOwn(step, owned)
+                  : isOwn(step, owned) && step.overtakenBy() == null && !GroupSteps.isActive(step))
           .ifPresent(owned -> draft.edit(step, edit -> edit.epoch = owned.epoch()));
     }
   }

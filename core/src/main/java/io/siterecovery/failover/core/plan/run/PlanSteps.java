@@ -63,13 +63,12 @@ final class PlanSteps {
   /** Whether the site recovery may still have to create a run, or take over from one. */
   boolean mayBeRefused() {
     return open().stream()
-        .anyMatch(
-            step ->
-                child(step)
-                    .filter(Run::hasStarted)
-                    .filter(child -> child.status().phase() != Phase.CHECKING)
-                    .filter(child -> child.status().result() != Result.REFUSED)
-                    .isEmpty());
+        .anyMatch(step ->
+            child(step)
+                .filter(Run::hasStarted)
+                .filter(child -> child.status().phase() != Phase.CHECKING)
+                .filter(child -> child.status().result() != Result.REFUSED)
+                .isEmpty());
   }
 
   boolean haveFailed() {
@@ -82,10 +81,9 @@ final class PlanSteps {
         open().stream()
             .flatMap(step -> child(step).stream())
             .filter(child -> child.status().phase() == Phase.WAITING)
-            .map(
-                child ->
-                    "plan %s is waiting for a decision in RecoveryRun %s"
-                        .formatted(child.spec().plan(), child.name()))
+            .map(child ->
+                "plan %s is waiting for a decision in RecoveryRun %s"
+                    .formatted(child.spec().plan(), child.name()))
             .toList();
     return waiting.isEmpty() || waiting.size() < open().size()
         ? Optional.empty()
@@ -191,12 +189,11 @@ final class PlanSteps {
         .groups(
             run.listed().stream()
                 .filter(group -> plan.equals(group.plan()))
-                .map(
-                    group ->
-                        new RecoveryRunSpec.Group(
-                            group.namespace(),
-                            group.name(),
-                            run.isForced(Run.idOf(group)) && draft.force != Force.LAPSED))
+                .map(group ->
+                    new RecoveryRunSpec.Group(
+                        group.namespace(),
+                        group.name(),
+                        run.isForced(Run.idOf(group)) && draft.force != Force.LAPSED))
                 .toList())
         .partial(run.spec().partial())
         .unattended(run.spec().unattended())

@@ -83,11 +83,10 @@ record ReachableStep(RunDraft draft, RunObservation observed) {
       RunObservation.GroupState state = observed.groups().apply(GroupId.parse(step.name()));
       state
           .reachability()
-          .filter(
-              result ->
-                  step.state() == StepState.SUCCEEDED
-                      && state.isAt(draft.run.target())
-                      && result.reason() != Reason.STOPPED)
+          .filter(result ->
+              step.state() == StepState.SUCCEEDED
+                  && state.isAt(draft.run.target())
+                  && result.reason() != Reason.STOPPED)
           .ifPresent(result -> groups.put(step.name(), result));
     }
     return groups;

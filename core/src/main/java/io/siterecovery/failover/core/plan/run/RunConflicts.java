@@ -23,30 +23,26 @@ final class RunConflicts {
     return others.stream()
         .filter(other -> !other.isSiteRecovery() && other.status().phase() != Phase.CLEANING_UP)
         .filter(other -> !other.isDryRun() && (other.isEmergency() || !run.isEmergency()))
-        .filter(
-            other ->
-                other.status().phase() != Phase.CHECKING || OLDEST_FIRST.compare(other, run) < 0)
-        .flatMap(
-            other ->
-                shared(run, other).stream()
-                    .limit(1)
-                    .map(
-                        group ->
-                            "RecoveryRun %s is in progress and also includes %s. Wait until it ends, or cancel it"
-                                .formatted(other.name(), group)))
+        .filter(other ->
+            other.status().phase() != Phase.CHECKING || OLDEST_FIRST.compare(other, run) < 0)
+        .flatMap(other ->
+            shared(run, other).stream()
+                .limit(1)
+                .map(group ->
+                    "RecoveryRun %s is in progress and also includes %s. Wait until it ends, or cancel it"
+                        .formatted(other.name(), group)))
         .findFirst();
   }
 
   /** The emergency runs that take over groups of a planned run or a test. */
   static List<Run> superseding(Run run, List<Run> others) {
     return others.stream()
-        .filter(
-            other ->
-                !run.isEmergency()
-                    && !run.isDryRun()
-                    && other.isEmergency()
-                    && other.status().committedAt() != null
-                    && !shared(run, other).isEmpty())
+        .filter(other ->
+            !run.isEmergency()
+                && !run.isDryRun()
+                && other.isEmergency()
+                && other.status().committedAt() != null
+                && !shared(run, other).isEmpty())
         .toList();
   }
 

@@ -96,12 +96,9 @@ public final class RunStart {
     Optional<RecoveryPlanSpec> plan =
         observed.plan().map(fact -> ResourceJson.read("spec", fact.spec(), RecoveryPlanSpec.class));
     Resolution found =
-        plan.map(
-                spec ->
-                    PlanResolver.resolve(
-                        spec,
-                        inventory,
-                        PlanResolver.appliesTo(spec, run.type(), target, inventory)))
+        plan.map(spec ->
+                PlanResolver.resolve(
+                    spec, inventory, PlanResolver.appliesTo(spec, run.type(), target, inventory)))
             .orElseGet(() -> PlanResolver.allGroups(source, inventory));
     Resolution resolved =
         observed.plan().map(fact -> found.without(lost(found, fact))).orElse(found);
@@ -224,10 +221,9 @@ public final class RunStart {
       return Optional.of(inventory.unknownSite("spec.allGroups.from", spec.allGroups().from()));
     }
     return from.filter(target.get()::equals)
-        .map(
-            site ->
-                "spec.allGroups.from: %s is also the target. Set targetCluster to %s"
-                    .formatted(site, inventory.otherThan(site)));
+        .map(site ->
+            "spec.allGroups.from: %s is also the target. Set targetCluster to %s"
+                .formatted(site, inventory.otherThan(site)));
   }
 
   private List<String> checkHooks(
@@ -252,10 +248,8 @@ public final class RunStart {
   private Optional<String> checkApprovals(RecoveryPlanSpec plan) {
     return plan.steps()
         .filter(_ -> !run.isEmergency() && !run.isUnattended())
-        .flatMap(
-            step ->
-                Approvals.obstacle(step, observed.requester(), observed.approversVerified())
-                    .stream())
+        .flatMap(step ->
+            Approvals.obstacle(step, observed.requester(), observed.approversVerified()).stream())
         .findFirst();
   }
 

@@ -85,13 +85,12 @@ final class TestSteps implements StageSteps {
   public boolean check() {
     draft.groups().stream()
         .filter(step -> !observed.groups().apply(GroupId.parse(step.name())).isAt(run.source()))
-        .forEach(
-            step ->
-                draft.fail(
-                    step,
-                    false,
-                    "it is not active on %s. The target of a test must be the standby site of all groups"
-                        .formatted(run.source())));
+        .forEach(step ->
+            draft.fail(
+                step,
+                false,
+                "it is not active on %s. The target of a test must be the standby site of all groups"
+                    .formatted(run.source())));
     return true;
   }
 

@@ -111,14 +111,13 @@ public final class UserDecisions {
     draft.awaited =
         draft.steps().stream()
             .filter(step -> step.awaitsDecision() && draft.failure == null)
-            .map(
-                step ->
-                    new RecoveryRunStatus.Awaited(
-                        step.name(),
-                        step.attempt(),
-                        allowed(step),
-                        actions.approvers(step).orElse(null),
-                        actions.instructions(step).orElse(null)))
+            .map(step ->
+                new RecoveryRunStatus.Awaited(
+                    step.name(),
+                    step.attempt(),
+                    allowed(step),
+                    actions.approvers(step).orElse(null),
+                    actions.instructions(step).orElse(null)))
             .toList();
     return draft.status();
   }
@@ -162,10 +161,9 @@ public final class UserDecisions {
               : decision
                   .user()
                   .filter(user -> !users.contains(user))
-                  .map(
-                      user ->
-                          "%s may not answer this approval. It is waiting for %s"
-                              .formatted(user, approvers(step)));
+                  .map(user ->
+                      "%s may not answer this approval. It is waiting for %s"
+                          .formatted(user, approvers(step)));
       case SKIP ->
           Objects.requireNonNullElse(decision.spec().reason(), "").isBlank()
               ? Optional.of("skipping an approval requires a reason. Decide again, and give one")

@@ -56,18 +56,17 @@ public final class AutomaticRun {
     List<Run> unattend = new ArrayList<>();
     observed.groups().keySet().stream()
         .sorted(Comparator.comparing(GroupId::toString))
-        .forEachOrdered(
-            group -> {
-              if (!(observed.groups().get(group) instanceof StartFailover start)) {
-                return;
-              }
-              List<Run> open =
-                  observed.runs().stream().filter(run -> recovers(run, group, start)).toList();
-              open.stream().filter(AutomaticRun::waitsForUser).forEach(unattend::add);
-              if (open.isEmpty()) {
-                (wasTried(group, observed) ? alone : ready).add(group);
-              }
-            });
+        .forEachOrdered(group -> {
+          if (!(observed.groups().get(group) instanceof StartFailover start)) {
+            return;
+          }
+          List<Run> open =
+              observed.runs().stream().filter(run -> recovers(run, group, start)).toList();
+          open.stream().filter(AutomaticRun::waitsForUser).forEach(unattend::add);
+          if (open.isEmpty()) {
+            (wasTried(group, observed) ? alone : ready).add(group);
+          }
+        });
     boolean settles =
         observed.now().isBefore(observed.settledAt())
             && observed.groups().values().stream().anyMatch(Result.Requeue.class::isInstance);
@@ -128,10 +127,9 @@ public final class AutomaticRun {
             .reason("%.512s".formatted(starts.getFirst().reason()))
             .groups(
                 groups.stream()
-                    .map(
-                        group ->
-                            new RecoveryRunSpec.Group(
-                                group.namespace(), group.name(), null, observed.plan()))
+                    .map(group ->
+                        new RecoveryRunSpec.Group(
+                            group.namespace(), group.name(), null, observed.plan()))
                     .toList())
             .unattended(true)
             .build();

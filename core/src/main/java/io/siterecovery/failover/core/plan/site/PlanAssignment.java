@@ -44,13 +44,12 @@ public final class PlanAssignment {
         inventory.groups().stream().map(group -> group.id().toString()).collect(Collectors.toSet());
     resolved.entrySet().stream()
         .sorted(Comparator.comparingInt(plan -> -plan.getValue().groupCount()))
-        .forEachOrdered(
-            plan ->
-                plan.getValue().plan().stages().stream()
-                    .flatMap(stage -> stage.namedGroups().stream())
-                    .map(Steps::nameOf)
-                    .filter(existing::contains)
-                    .forEach(group -> planOfGroup.putIfAbsent(group, plan.getKey())));
+        .forEachOrdered(plan ->
+            plan.getValue().plan().stages().stream()
+                .flatMap(stage -> stage.namedGroups().stream())
+                .map(Steps::nameOf)
+                .filter(existing::contains)
+                .forEach(group -> planOfGroup.putIfAbsent(group, plan.getKey())));
   }
 
   Optional<String> planOf(GroupId group) {

@@ -55,9 +55,8 @@ public record SiteSelection(
         unprotected.add(id.toString());
       } else if (!observed.groups().apply(id).runsAt(target)) {
         observed.otherRuns().stream()
-            .filter(
-                other ->
-                    recovers(other, id, target) && (!run.isEmergency() || needsNoSource(other)))
+            .filter(other ->
+                recovers(other, id, target) && (!run.isEmergency() || needsNoSource(other)))
             // Decisions are made in the run of a plan.
             .min(Comparator.comparing(Run::isSiteRecovery))
             .ifPresentOrElse(

@@ -22,11 +22,10 @@ record GuestInterface(String network, List<String> addresses) {
     return instance
         .at("/spec/networks")
         .valueStream()
-        .map(
-            network ->
-                new GuestInterface(
-                    network.at("/multus/networkName").asText(),
-                    addresses(instance, network.path("name"))))
+        .map(network ->
+            new GuestInterface(
+                network.at("/multus/networkName").asText(),
+                addresses(instance, network.path("name"))))
         .toList();
   }
 
@@ -40,10 +39,8 @@ record GuestInterface(String network, List<String> addresses) {
         .at("/status/interfaces")
         .valueStream()
         .filter(nic -> nic.path("name").equals(name))
-        .flatMap(
-            nic ->
-                Stream.concat(
-                    Stream.of(nic.path("ipAddress")), nic.path("ipAddresses").valueStream()))
+        .flatMap(nic ->
+            Stream.concat(Stream.of(nic.path("ipAddress")), nic.path("ipAddresses").valueStream()))
         .map(JsonNode::asText)
         .filter(address -> !address.contains("/") && AddressRange.parse(address).isPresent())
         .filter(address -> LINK_LOCAL.stream().noneMatch(range -> range.contains(address)))

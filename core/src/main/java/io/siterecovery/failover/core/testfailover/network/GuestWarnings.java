@@ -36,12 +36,11 @@ public final class GuestWarnings {
     List<String> without = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
     new TreeMap<>(instances)
-        .forEach(
-            (vm, instance) -> {
-              if (lacksAddress(instance)) {
-                (agent(instance).isPresent() ? without : unknown).add(vm);
-              }
-            });
+        .forEach((vm, instance) -> {
+          if (lacksAddress(instance)) {
+            (agent(instance).isPresent() ? without : unknown).add(vm);
+          }
+        });
     List<String> warnings = new ArrayList<>();
     if (!without.isEmpty()) {
       warnings.add(

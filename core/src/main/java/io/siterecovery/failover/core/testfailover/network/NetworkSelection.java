@@ -40,30 +40,28 @@ public final class NetworkSelection {
     for (JsonNode vm : vms) {
       for (JsonNode network : vm.at("/spec/template/spec/networks")) {
         nameOf(vm, network)
-            .ifPresent(
-                name ->
-                    members
-                        .computeIfAbsent(name, _ -> new TreeSet<>())
-                        .add(vm.at("/metadata/name").asText()));
+            .ifPresent(name ->
+                members
+                    .computeIfAbsent(name, _ -> new TreeSet<>())
+                    .add(vm.at("/metadata/name").asText()));
       }
     }
     List<Network> networks = new ArrayList<>();
-    members.forEach(
-        (name, attached) -> {
-          String own = vms.getFirst().at("/metadata/namespace").asText() + "/";
-          // A definition in another namespace is not the group's to read.
-          String segment =
-              Optional.of(name)
-                  .filter(qualified -> qualified.startsWith(own))
-                  .flatMap(qualified -> definitions.apply(qualified.substring(own.length())))
-                  .flatMap(NetworkSelection::segment)
-                  .orElse(name);
-          networks.add(
-              new Network(
-                  name,
-                  "net-%.12s".formatted(NetworkTemplate.digest(scope, segment)),
-                  List.copyOf(attached)));
-        });
+    members.forEach((name, attached) -> {
+      String own = vms.getFirst().at("/metadata/namespace").asText() + "/";
+      // A definition in another namespace is not the group's to read.
+      String segment =
+          Optional.of(name)
+              .filter(qualified -> qualified.startsWith(own))
+              .flatMap(qualified -> definitions.apply(qualified.substring(own.length())))
+              .flatMap(NetworkSelection::segment)
+              .orElse(name);
+      networks.add(
+          new Network(
+              name,
+              "net-%.12s".formatted(NetworkTemplate.digest(scope, segment)),
+              List.copyOf(attached)));
+    });
     return networks;
   }
 

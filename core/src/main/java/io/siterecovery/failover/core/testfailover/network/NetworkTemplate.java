@@ -55,11 +55,9 @@ public record NetworkTemplate(String type, String namespace, String owner) {
    */
   public Optional<String> altered(KeptNetworks networks, Map<String, JsonNode> stored) {
     return definitions(networks).entrySet().stream()
-        .filter(
-            wanted ->
-                !isIntact(
-                    stored.getOrDefault(wanted.getKey(), MissingNode.getInstance()),
-                    wanted.getValue()))
+        .filter(wanted ->
+            !isIntact(
+                stored.getOrDefault(wanted.getKey(), MissingNode.getInstance()), wanted.getValue()))
         .map(Map.Entry::getKey)
         .findFirst();
   }

@@ -31,18 +31,17 @@ public record OneNode(String node, List<Obstacle> obstacles) {
       Nodes nodes, Usage usage, List<Demand> vms, List<String> disks) {
     List<Demand> copies = vms.stream().map(OneNode::copy).toList();
     return nodes.byName().entrySet().stream()
-        .map(
-            node ->
-                new OneNode(
-                    node.getKey(),
-                    StartCheck.of(
-                            new Nodes(Map.ofEntries(node), nodes.passedTaints()),
-                            usage,
-                            List.of(copies))
-                        .obstacles()
-                        .stream()
-                        .map(obstacle -> reworded(obstacle, copies, node.getKey()))
-                        .toList()))
+        .map(node ->
+            new OneNode(
+                node.getKey(),
+                StartCheck.of(
+                        new Nodes(Map.ofEntries(node), nodes.passedTaints()),
+                        usage,
+                        List.of(copies))
+                    .obstacles()
+                    .stream()
+                    .map(obstacle -> reworded(obstacle, copies, node.getKey()))
+                    .toList()))
         .min(
             Comparator.comparingInt((OneNode one) -> one.obstacles().size())
                 .thenComparingInt(one -> -Collections.frequency(disks, one.node()))
@@ -53,10 +52,9 @@ public record OneNode(String node, List<Obstacle> obstacles) {
   public Optional<String> refusal(String cluster) {
     return Obstacle.describe(obstacles, Obstacle::qualifiedName).stream()
         .findFirst()
-        .map(
-            why ->
-                "with keepNetworks, all test VMs must run on one node, and no node of %s can take them. The closest is %s (%s). Make room on one node, or test fewer VMs at once"
-                    .formatted(cluster, node, why));
+        .map(why ->
+            "with keepNetworks, all test VMs must run on one node, and no node of %s can take them. The closest is %s (%s). Make room on one node, or test fewer VMs at once"
+                .formatted(cluster, node, why));
   }
 
   /** The check saw one node only, so it takes the node of a VM's replicas for gone. */
@@ -65,13 +63,12 @@ public record OneNode(String node, List<Obstacle> obstacles) {
         .filter(vm -> vm.qualifiedName().equals(obstacle.qualifiedName()))
         .filter(vm -> vm.replicas().size() == 1 && !vm.replicas().contains(node))
         .findFirst()
-        .map(
-            vm ->
-                new Obstacle(
-                    vm.namespace(),
-                    vm.name(),
-                    obstacle.cause(),
-                    "its replicas tie it to " + String.join("", vm.replicas())))
+        .map(vm ->
+            new Obstacle(
+                vm.namespace(),
+                vm.name(),
+                obstacle.cause(),
+                "its replicas tie it to " + String.join("", vm.replicas())))
         .orElse(obstacle);
   }
 

@@ -57,13 +57,12 @@ public final class ProbeRoute {
   public ObjectNode attach(ObjectNode jobSpec) {
     if (!joined.isEmpty()) {
       ArrayNode request = JsonNodeFactory.instance.arrayNode();
-      joined.forEach(
-          (address, network) ->
-              request
-                  .addObject()
-                  .put("name", NetworkTemplate.forProbes(network))
-                  .putArray("ips")
-                  .add(address));
+      joined.forEach((address, network) ->
+          request
+              .addObject()
+              .put("name", NetworkTemplate.forProbes(network))
+              .putArray("ips")
+              .add(address));
       jobSpec
           .withObject("/template/metadata/annotations")
           .put(NetworkCheck.REQUEST, request.toString());
@@ -109,19 +108,16 @@ public final class ProbeRoute {
   /** A probe that has its target's address would connect to itself. */
   private void checkConflict(JsonNode instance) {
     for (GuestInterface nic : GuestInterface.of(instance)) {
-      joined.forEach(
-          (own, network) -> {
-            String address = AddressRange.canonical(own.split("/", 2)[0]);
-            if (network.equals(nic.network())
-                && nic.addresses().stream()
-                    .map(AddressRange::canonical)
-                    .anyMatch(address::equals)) {
-              fault =
-                  Optional.of(
-                      "the probe address %s belongs to VM %s. Choose a free one in probeAddresses (pgctl: --probe-address)"
-                          .formatted(own, name(instance)));
-            }
-          });
+      joined.forEach((own, network) -> {
+        String address = AddressRange.canonical(own.split("/", 2)[0]);
+        if (network.equals(nic.network())
+            && nic.addresses().stream().map(AddressRange::canonical).anyMatch(address::equals)) {
+          fault =
+              Optional.of(
+                  "the probe address %s belongs to VM %s. Choose a free one in probeAddresses (pgctl: --probe-address)"
+                      .formatted(own, name(instance)));
+        }
+      });
     }
   }
 

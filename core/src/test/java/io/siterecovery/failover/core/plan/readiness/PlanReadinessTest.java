@@ -34,10 +34,9 @@ class PlanReadinessTest {
   private static final Inventory INVENTORY =
       new Inventory(
           Stream.of("db", "api", "web")
-              .map(
-                  name ->
-                      new Inventory.Group(
-                          new GroupId("shop", name), Map.of(), 3, Set.of(EAST), Optional.empty()))
+              .map(name ->
+                  new Inventory.Group(
+                      new GroupId("shop", name), Map.of(), 3, Set.of(EAST), Optional.empty()))
               .toList(),
           true,
           List.of(EAST, WEST),
@@ -153,7 +152,8 @@ class PlanReadinessTest {
             """
             {'rtoSeconds':100,'stages':[
               {'name':'data','groups':[{'namespace':'shop','name':'%s'}],'after':[%s]},
-              {'name':'app','groups':[{'namespace':'shop','name':'api'},{'namespace':'shop','name':'web'}]}]}"""
+              {'name':'app','groups':[{'namespace':'shop','name':'api'},{'namespace':'shop','name':'web'}]}]}\
+            """
                 .formatted(database, after),
             RecoveryPlanSpec.class);
     status =

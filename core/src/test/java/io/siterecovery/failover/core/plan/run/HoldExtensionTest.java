@@ -29,10 +29,10 @@ class HoldExtensionTest extends RunScene {
             ResourceJson.mapper()
                 .readTree(
                     """
-        {"stages": [
-          {"name": "data", "after": [{"name": "check", "job": {"cronJob": "a/b"}, "timeoutSeconds": 86400, "retries": 1}]},
-          {"name": "web", "before": [{"name": "dba", "approval": {"users": ["dba"], "expectedSeconds": 7200}}]}]}
-        """),
+                    {"stages": [
+                      {"name": "data", "after": [{"name": "check", "job": {"cronJob": "a/b"}, "timeoutSeconds": 86400, "retries": 1}]},
+                      {"name": "web", "before": [{"name": "dba", "approval": {"users": ["dba"], "expectedSeconds": 7200}}]}]}
+                    """),
             RecoveryPlanSpec.class);
     assertThat(ChildFailover.longestRun(plan)).isEqualTo(Duration.ofHours(50).plusMinutes(4));
   }

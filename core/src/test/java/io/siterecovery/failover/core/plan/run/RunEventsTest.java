@@ -47,10 +47,9 @@ class RunEventsTest extends RunWorld {
     return TABLE
         .lines()
         .map(line -> line.split(" *\\| *", -1))
-        .flatMap(
-            row ->
-                IntStream.range(0, PHASES.size())
-                    .mapToObj(i -> Arguments.of(row[0], PHASES.get(i), row[i + 1])))
+        .flatMap(row ->
+            IntStream.range(0, PHASES.size())
+                .mapToObj(i -> Arguments.of(row[0], PHASES.get(i), row[i + 1])))
         .filter(cell -> !"-".equals(cell.get()[2]));
   }
 

@@ -198,14 +198,13 @@ class RunReportTest extends RunScene {
     List<GroupOutcome> fitted =
         GroupOutcomes.fitted(
             IntStream.range(0, 256)
-                .mapToObj(
-                    i ->
-                        GroupOutcomeBuilder.builder()
-                            .group("a/" + i)
-                            .total(256)
-                            .succeeded(256)
-                            .virtualMachines(vms)
-                            .build()));
+                .mapToObj(i ->
+                    GroupOutcomeBuilder.builder()
+                        .group("a/" + i)
+                        .total(256)
+                        .succeeded(256)
+                        .virtualMachines(vms)
+                        .build()));
 
     assertThat(fitted).hasSize(256).allMatch(group -> group.succeeded() == 256);
     assertThat(fitted.getFirst().virtualMachines()).isEqualTo(vms);
@@ -223,10 +222,8 @@ class RunReportTest extends RunScene {
     groups.put(group, new RunObservation.GroupState(Optional.of(WEST), true, false));
     String progress =
         IntStream.range(0, vms.length / 2)
-            .mapToObj(
-                i ->
-                    "{'name':'%s','cluster':'west','state':'%s'}"
-                        .formatted(vms[2 * i], vms[2 * i + 1]))
+            .mapToObj(i ->
+                "{'name':'%s','cluster':'west','state':'%s'}".formatted(vms[2 * i], vms[2 * i + 1]))
             .collect(Collectors.joining(","));
     report(group, "{'state':'Completed','virtualMachines':[%s]%s}".formatted(progress, more));
   }

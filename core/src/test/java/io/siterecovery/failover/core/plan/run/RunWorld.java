@@ -115,10 +115,8 @@ abstract class RunWorld extends RunScene {
     done.clear();
     source = new Source.Unknown();
     sitesRespond = false;
-    groups.replaceAll(
-        (_, group) ->
-            new GroupState(
-                group.activeSite(), false, group.busy(), Optional.empty(), group.owned()));
+    groups.replaceAll((_, group) ->
+        new GroupState(group.activeSite(), false, group.busy(), Optional.empty(), group.owned()));
     reconcile();
     groups.putAll(known);
     source = before;

@@ -43,12 +43,10 @@ class PlanAssignmentTest extends RunScene {
 
   private PlanAssignment assign(Map<String, String> stagesByPlan) {
     Map<String, RecoveryPlanSpec> plans = new HashMap<>();
-    stagesByPlan.forEach(
-        (name, own) ->
-            plans.put(
-                name,
-                ResourceJson.read(
-                    "spec", json("{'stages':[" + own + "]}"), RecoveryPlanSpec.class)));
+    stagesByPlan.forEach((name, own) ->
+        plans.put(
+            name,
+            ResourceJson.read("spec", json("{'stages':[" + own + "]}"), RecoveryPlanSpec.class)));
     return new PlanAssignment(
         plans,
         new Inventory(

@@ -80,14 +80,13 @@ class NetworkTemplateTest {
     Map<String, JsonNode> stored = new HashMap<>();
     BRIDGE
         .definitions(Samples.LAN)
-        .forEach(
-            (name, config) -> {
-              ObjectNode definition =
-                  yaml("{metadata: {labels: {%s: uid-1}}}".formatted(ApiGroups.TEST_LABEL));
-              definition.putObject("spec").put("config", config);
-              edit.accept(definition);
-              stored.put(name, definition);
-            });
+        .forEach((name, config) -> {
+          ObjectNode definition =
+              yaml("{metadata: {labels: {%s: uid-1}}}".formatted(ApiGroups.TEST_LABEL));
+          definition.putObject("spec").put("config", config);
+          edit.accept(definition);
+          stored.put(name, definition);
+        });
     return stored;
   }
 
