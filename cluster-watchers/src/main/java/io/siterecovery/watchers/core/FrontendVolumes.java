@@ -3,6 +3,7 @@ package io.siterecovery.watchers.core;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -71,7 +72,7 @@ public final class FrontendVolumes {
         changed.put(volume, resolved(observed));
       }
     });
-    return changed;
+    return Collections.unmodifiableMap(changed);
   }
 
   private PersistentVolumeFact resolved(PersistentVolumeFact volume) {

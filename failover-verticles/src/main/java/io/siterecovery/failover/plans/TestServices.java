@@ -63,7 +63,7 @@ final class TestServices {
       if (!addresses.isEmpty()) {
         serve(addresses);
       }
-      return omissions;
+      return List.copyOf(omissions);
     } catch (KubernetesFailure failure) {
       if (!RunEffects.isRefusal(failure)) {
         throw failure;

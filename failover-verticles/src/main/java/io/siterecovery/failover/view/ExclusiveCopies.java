@@ -74,7 +74,7 @@ final class ExclusiveCopies {
     for (String name : view.volumesFor(at, namespace, disk.claim())) {
       made(ResourceKind.PERSISTENT_VOLUME, "", name, direction).ifPresent(copies::add);
     }
-    return copies;
+    return List.copyOf(copies);
   }
 
   /**

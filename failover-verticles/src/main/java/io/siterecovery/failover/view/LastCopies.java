@@ -39,7 +39,7 @@ public record LastCopies(TenantView view, GroupViews views) {
         }
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private boolean existsElsewhere(

@@ -22,6 +22,7 @@ import io.siterecovery.failover.core.plan.model.SiteObjectName;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -205,7 +206,7 @@ final class MemberViews {
                 .forEach(rule -> taken.computeIfAbsent(rule, _ -> new HashSet<>()).add(node));
           }
         });
-    return taken;
+    return Collections.unmodifiableMap(taken);
   }
 
   /** The frontend PVCs have the same names at both sites, so either site's VM will do. */

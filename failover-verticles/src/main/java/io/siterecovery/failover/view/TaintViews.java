@@ -20,6 +20,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.Tolerations;
 import io.siterecovery.platform.Tenant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class TaintViews {
             nodes.add(name);
           }
         });
-    return nodes;
+    return Collections.unmodifiableSet(nodes);
   }
 
   /** The taints that affect a group. Nodes are read only if one of them has such a taint. */

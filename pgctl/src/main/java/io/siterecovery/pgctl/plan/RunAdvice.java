@@ -56,7 +56,7 @@ public final class RunAdvice {
       }
     }
     commands.add(command.apply("cancel", ""));
-    return commands;
+    return List.copyOf(commands);
   }
 
   /** Such as "the approval dba by ann or bo". */

@@ -3,6 +3,7 @@ package io.siterecovery.platform.tenants;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ProtectionZoneSpec;
 import io.siterecovery.platform.KubernetesJson;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,7 +58,7 @@ final class NamespaceAllocator {
       newRivals.forEach(rival -> overlappingWith(rival).add(namespace));
       affected.addAll(newRivals);
     }
-    return affected;
+    return Collections.unmodifiableSet(affected);
   }
 
   private Set<String> overlappingWith(String namespace) {

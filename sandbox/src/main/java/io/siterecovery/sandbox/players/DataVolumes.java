@@ -70,7 +70,7 @@ record DataVolumes(ClusterApi api, ClusterView view) {
         awaited.add(name);
       }
     }
-    return awaited;
+    return List.copyOf(awaited);
   }
 
   private static boolean isPopulatedWithoutConsumer(PersistentVolumeClaim claim) {

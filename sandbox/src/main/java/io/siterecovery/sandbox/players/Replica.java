@@ -236,7 +236,7 @@ final class Replica {
     links.forEach(l -> objects.add(l.connectionObject()));
     devices.forEach(d -> objects.add(object(d)));
     links.forEach(l -> objects.addAll(l.peerObjects()));
-    return objects;
+    return List.copyOf(objects);
   }
 
   private EventObject object(Device device) {

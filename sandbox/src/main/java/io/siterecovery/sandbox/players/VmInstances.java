@@ -118,7 +118,7 @@ final class VmInstances {
               .filter(value -> !value.equals("dhcp"));
       nics.add(nic(name, own, network.has("multus") ? configured : Optional.of(address)));
     }
-    return nics;
+    return List.copyOf(nics);
   }
 
   /** Whether the guest's agent starts with it, and reports its addresses. */

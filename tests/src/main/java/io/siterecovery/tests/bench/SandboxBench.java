@@ -134,11 +134,16 @@ final class SandboxBench implements Callable<Integer> {
                 World.vm(writer),
                 MERGE,
                 "{\"metadata\":{\"annotations\":{\"n\":\"" + n + "\"}}}");
-    return Math.max(perSecond(patch), perSecond(patch));
+    return bestOfTwo(patch);
   }
 
   private interface Work {
     void run(int writer, int n);
+  }
+
+  private long bestOfTwo(Work work) throws Exception {
+    long cold = perSecond(work);
+    return Math.max(cold, perSecond(work));
   }
 
   private long perSecond(Work work) throws Exception {
@@ -199,7 +204,7 @@ final class SandboxBench implements Callable<Integer> {
                 base64(certificate.getPrivateKeyPEM()));
     try (ApiConnection api = new ApiConnection(vertx, kubeconfig, WRITERS)) {
       Work work = (writer, n) -> api.send(HttpMethod.PATCH, "/x", MERGE, "{\"n\":" + n + "}");
-      return Math.max(perSecond(work), perSecond(work));
+      return bestOfTwo(work);
     } finally {
       server.close().await(10, TimeUnit.SECONDS);
     }

@@ -11,6 +11,7 @@ import io.siterecovery.tests.failover.OnboardingApi.Answer;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +38,7 @@ class TenantIsolationE2E {
     onboarded = shared;
     in = shared.in;
     platform = shared.api;
-    tenant = platform.as(shared.tokens.get("tenant-admin"));
+    tenant = platform.as(Objects.requireNonNull(shared.tokens.get("tenant-admin")));
     platform.untilPhase("prod", "Active");
     platform.untilPhase("staging", "Active");
   }

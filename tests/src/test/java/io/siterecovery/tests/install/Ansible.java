@@ -21,7 +21,7 @@ final class Ansible {
               .toString());
     } catch (CondaPackages.Unavailable e) {
       System.err.println("SKIPPED: playbooks are not tested: " + e.getMessage());
-      return Assumptions.abort(e.getMessage());
+      return Assumptions.abort(e.toString());
     }
   }
 }

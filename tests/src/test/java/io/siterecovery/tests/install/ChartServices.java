@@ -93,7 +93,7 @@ final class ChartServices implements AutoCloseable {
         kubelet(
                 "nodes",
                 request -> {
-                  String[] path = request.path().split("/", -1);
+                  String[] path = String.valueOf(request.path()).split("/", -1);
                   try {
                     new LogStream(vertx, logs.of(path[2], path[3], path[4]), request.response())
                         .open();
@@ -139,11 +139,9 @@ final class ChartServices implements AutoCloseable {
   private void forwardPort(HttpServerRequest request) {
     ready.stream()
         .filter(pod ->
-            request
-                .path()
-                .equals(
-                    "/portForward/%s/%s"
-                        .formatted(pod.getMetadata().getNamespace(), pod.getMetadata().getName())))
+            "/portForward/%s/%s"
+                .formatted(pod.getMetadata().getNamespace(), pod.getMetadata().getName())
+                .equals(request.path()))
         .findFirst()
         .ifPresentOrElse(
             pod ->

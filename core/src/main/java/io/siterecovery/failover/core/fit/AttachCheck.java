@@ -76,7 +76,7 @@ public final class AttachCheck {
       shared(vm, volume).ifPresent(found::add);
     }
     onNodes(vm, volumes, candidates).ifPresent(found::add);
-    return found;
+    return List.copyOf(found);
   }
 
   /** What is unknown or in doubt about the VMs that were checked so far. */

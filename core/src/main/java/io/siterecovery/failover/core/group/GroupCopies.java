@@ -40,7 +40,7 @@ final class GroupCopies {
       return List.of(promotion.get());
     }
     observed.definition().ifPresentOrElse(d -> reconcile(d, report), this::remove);
-    return actions;
+    return List.copyOf(actions);
   }
 
   private void reconcile(Definition definition, GroupReport report) {

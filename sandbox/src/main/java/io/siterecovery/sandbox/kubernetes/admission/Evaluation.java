@@ -75,7 +75,7 @@ final class Evaluation {
       }
     }
     if (!denials.isEmpty()) {
-      return policy.failsClosed() ? denials : List.of();
+      return policy.failsClosed() ? List.copyOf(denials) : List.of();
     }
     for (Policy.Validation validation : policy.validations()) {
       try {
@@ -88,7 +88,7 @@ final class Evaluation {
         }
       }
     }
-    return denials;
+    return List.copyOf(denials);
   }
 
   /** Another expression of the policy; null when a match condition does not hold. */

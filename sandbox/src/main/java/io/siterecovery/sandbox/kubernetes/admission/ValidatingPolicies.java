@@ -85,7 +85,7 @@ public final class ValidatingPolicies {
         apply(rule, write, namespaceObject, warnings);
       }
     }
-    return warnings;
+    return List.copyOf(warnings);
   }
 
   /** A restart of the API server starts its caches again. */

@@ -58,7 +58,7 @@ public final class AffinityPolicy {
           .filter(weights -> !weights.equals(current(vm)))
           .ifPresent(weights -> updates.add(new Update(member.name(), vm, weights)));
     }
-    return updates;
+    return List.copyOf(updates);
   }
 
   /** Whether a VM that belongs to no group still has the preference. */

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.group.model;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +51,6 @@ public record DrbdTaints(
     }
     Set<String> keys = new TreeSet<>(always);
     blocking.getOrDefault(site, List.of()).forEach(taint -> keys.add(taint.key()));
-    return keys;
+    return Collections.unmodifiableSet(keys);
   }
 }

@@ -62,7 +62,7 @@ public final class ReplicaNodes {
         weights.put(
             node,
             share.equals(best) ? BEST : Math.max(1, BEST / 2 * share.disks() / best.disks())));
-    return weights;
+    return Collections.unmodifiableMap(weights);
   }
 
   /** Whether a replica of each of the VM's disks has been reported at this site. */

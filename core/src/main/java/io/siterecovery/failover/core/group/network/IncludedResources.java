@@ -195,7 +195,7 @@ public final class IncludedResources {
           .ifPresent(missing::add);
     }
     absentPolicies().forEach(id -> missing.add("%s does not exist on %s".formatted(id, to)));
-    return missing;
+    return List.copyOf(missing);
   }
 
   private boolean isLabelsUnknown(Listing vms) {

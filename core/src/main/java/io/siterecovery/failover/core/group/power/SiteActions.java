@@ -148,7 +148,7 @@ final class SiteActions {
         effects.add(patch(site, member, token, idle.toRenew(site, member)));
       }
     }
-    return effects;
+    return List.copyOf(effects);
   }
 
   private List<GroupEffect> stop(Site site, FencingToken token, boolean closed) {
@@ -167,7 +167,7 @@ final class SiteActions {
     List<GroupEffect> effects = new ArrayList<>(close(site, token));
     effects.removeIf(e -> e instanceof PatchVm p && stopped.contains(p.name()));
     effects.addAll(stops);
-    return effects;
+    return List.copyOf(effects);
   }
 
   /**

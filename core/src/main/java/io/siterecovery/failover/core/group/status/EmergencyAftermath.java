@@ -27,6 +27,7 @@ import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.UserText;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -253,7 +254,7 @@ final class EmergencyAftermath {
             .forEach(name -> running.put(name, site.cluster().name()));
       }
     }
-    return running;
+    return Collections.unmodifiableMap(running);
   }
 
   static boolean canWrite(GroupObservation observed, Site site, Member member) {

@@ -187,7 +187,7 @@ public final class UserDecisions {
     if (actions.approvers(step).isEmpty() || draft.run.isEmergency()) {
       allowed.add(Action.SKIP);
     }
-    return allowed;
+    return List.copyOf(allowed);
   }
 
   private String choices(Step step) {
