@@ -243,7 +243,7 @@ class DrbdsetupTest {
     Process process = start(List.of(drbdadm.resolveSibling("drbdadm").toString(), "--version"));
 
     assertThat(process.inputReader().lines())
-        .contains("DRBD_KERNEL_VERSION_CODE=0x090215", "DRBDADM_VERSION_CODE=0x092200");
+        .contains("DRBD_KERNEL_VERSION_CODE=0x090303", "DRBDADM_VERSION_CODE=0x092200");
     assertThat(process.waitFor()).isZero();
   }
 
