@@ -391,10 +391,12 @@ class DrbdAgentIT {
             .toList();
     assertThat(scores.subList(1, scores.size())).isSorted();
     assertThat(scores.size()).isLessThan(100);
-    String incarnation = state("r0").orElseThrow().incarnation();
+    // If the broker was slow to start, the agent begins a new incarnation.
     await()
         .atMost(TIMEOUT)
-        .until(() -> awaitCompleteHeartbeat().sequence() == topic.highestSequence(incarnation));
+        .until(
+            this::awaitCompleteHeartbeat,
+            beat -> beat.sequence() == topic.highestSequence(beat.incarnation()));
   }
 
   @Test
