@@ -18,11 +18,8 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A platform administrator who creates deployments through the tenant-manager.
@@ -37,7 +34,6 @@ record PlatformAdmin(
 
   static final String ADMINISTRATOR = "platform-admin";
   private static final Duration DEADLINE = Duration.ofMinutes(3);
-  private static final Duration RETRY = Duration.ofMillis(50);
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /**
@@ -151,17 +147,6 @@ record PlatformAdmin(
   }
 
   private JsonNode until(String what, Supplier<Optional<JsonNode>> condition) {
-    ProgressDeadline deadline = deadlines.apply(DEADLINE);
-    while (!deadline.hasPassed()) {
-      Optional<JsonNode> found = condition.get();
-      if (found.isPresent()) {
-        return found.get();
-      }
-      new CompletableFuture<@Nullable Void>()
-          .completeOnTimeout(null, RETRY.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
-    }
-    throw new QuickstartFailure(
-        "timed out after " + deadline.waited().toSeconds() + " s waiting for " + what);
+    return deadlines.apply(DEADLINE).until(what, condition);
   }
 }

@@ -2,7 +2,12 @@ package io.siterecovery.sandbox.quickstart;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits a wait by the time without progress, because a busy machine is slow but gets there. The
@@ -11,6 +16,8 @@ import java.util.function.LongSupplier;
 final class ProgressDeadline {
   /** A service that only logs errors looks like progress, so the total is limited too. */
   private static final int MAX_IDLE_LIMITS = 5;
+
+  private static final Duration RETRY = Duration.ofMillis(50);
 
   private final Duration idleLimit;
   private final List<ServiceProcess> services;
@@ -49,6 +56,21 @@ final class ProgressDeadline {
     }
     return nanoTime.getAsLong() - progressed > idleLimit.toNanos()
         || waited().compareTo(idleLimit.multipliedBy(MAX_IDLE_LIMITS)) > 0;
+  }
+
+  /** Asks until there is an answer. */
+  <T> T until(String what, Supplier<Optional<T>> condition) {
+    while (!hasPassed()) {
+      Optional<T> found = condition.get();
+      if (found.isPresent()) {
+        return found.get();
+      }
+      new CompletableFuture<@Nullable Void>()
+          .completeOnTimeout(null, RETRY.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
+    throw new QuickstartFailure(
+        "timed out after " + waited().toSeconds() + " s waiting for " + what);
   }
 
   Duration waited() {

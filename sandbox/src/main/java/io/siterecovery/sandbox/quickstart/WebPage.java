@@ -3,9 +3,13 @@ package io.siterecovery.sandbox.quickstart;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.platform.Kubeconfig;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Site Manager, and an operator who may log in to it.
@@ -19,6 +23,8 @@ record WebPage(String url, Path token, ServiceProcess process) {
 
   /** An account that can do everything that the console offers. */
   private static final String ADMIN = "admin";
+
+  private static final Duration STARTS_WITHIN = Duration.ofMinutes(1);
 
   /**
    * Starts it.
@@ -76,10 +82,19 @@ record WebPage(String url, Path token, ServiceProcess process) {
     return addresses.toString();
   }
 
-  /** Prints the console's URL and how to log in. */
+  /** Prints the console's URL and how to log in, once it can be opened. */
   void describe(ProgressPrinter progress) {
+    new ProgressDeadline(STARTS_WITHIN, List.of(process)).until("Site Manager", this::openPort);
     progress.line("  console      %s, log in with the token in %s", url, StateFolder.shown(token));
     progress.line(
         "               or, to also edit groups, plans and deployments, in %s.token", ADMIN);
+  }
+
+  private Optional<Integer> openPort() {
+    try (Socket connection = new Socket("127.0.0.1", process.port())) {
+      return Optional.of(connection.getPort());
+    } catch (IOException notYet) {
+      return Optional.empty();
+    }
   }
 }
