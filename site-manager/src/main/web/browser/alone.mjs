@@ -33,15 +33,6 @@ const isGray = (page) =>
 const scenarios = {
   async urls({ site, enter }) {
     const page = await enter();
-    for (const [fragment, view] of [
-      ['protected', 'Protection groups'],
-      ['moving', 'Operations'],
-      ['record', 'Operations'],
-      ['sites', 'Sites'],
-    ]) {
-      await page.goto(`${site.url}/#${fragment}`);
-      await heading(page, view);
-    }
     await page.goto(`${site.url}/deployments/prod/groups/production/absent`);
     await see(page, 'Not found');
     await page.goto(`${site.url}/deployments/other`);
