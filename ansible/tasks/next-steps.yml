@@ -6,7 +6,8 @@
   vars:
     kubectl: kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }}
     ingress: "{{ console.settings.ingress | default({}) }}"
-    published: "{{ 'https' if ingress.tlsSecret | default('') or not console.settings.allowPlainHttp | default(false) else 'http' }}://{{ ingress.host | default('') }}"
+    is_plain: "{{ console.settings.allowPlainHttp | default(false) and not ingress.tlsSecret | default('') }}"
+    published: "{{ 'http' if is_plain | bool else 'https' }}://{{ ingress.host | default('') }}"
     forwarded: >-
       {{ 'https' if console.settings.certificateSecret | default('') else 'http' }}://localhost:8080, while you run:
       {{ kubectl }} port-forward service/{{ console.settings.name }} 8080
