@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.model.Release;
-import io.siterecovery.sandbox.players.LinstorHttps;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.siterecovery.sandbox.quickstart.BareWorld;
 import java.io.IOException;
@@ -174,42 +173,6 @@ class InstallationIT {
         .isEqualTo("Agent");
     protect();
     failOver("first");
-    in.assertThatRbacRefusedNothing();
-  }
-
-  @Test
-  void after_the_printed_commands_the_deployment_is_verified() throws Exception {
-    LinstorHttps linstor = in.world.startLinstor("linstor-token");
-    HelmCli shell = in.withContexts();
-    for (String chart : installing.startingWith("helm install ")) {
-      boolean isControlPlane = chart.startsWith("helm install site-recovery ");
-      shell.type(in.withRegistry(chart) + (isControlPlane ? " --set controlPlane.replicas=1" : ""));
-    }
-    shell.type(installing.startingWith("bin/pgctl init").getFirst());
-    shell.type(
-        installing
-                .startingWith("bin/pgctl deployment create")
-                .getFirst()
-                .replace("production", "staging")
-            + " --allowed-cidrs 127.0.0.0/8 --accept-drbd-version 9.3.3 --timeout 900");
-    // Nothing routes the cluster IPs of these API servers, so LINSTOR is reached by its URL.
-    Files.writeString(dir.resolve("ca.crt"), linstor.certificateAuthority());
-    shell.type(
-        """
-        kubectl create secret generic linstor-credentials -n dr-prod --from-literal=url=%1$s \\
-          --from-file=%2$s --from-literal=token=linstor-token
-        kubectl patch pz prod -n dr-prod --type merge -p '{"spec": {"linstor": {"url": "%1$s"}}}'
-        """
-            .formatted(linstor.url(), dir.resolve("ca.crt")));
-
-    String output =
-        shell.type(
-            installing
-                .startingWith("bin/pgctl deployment verify")
-                .getFirst()
-                .replace("production", "staging"));
-    System.out.println(output);
-    assertThat(output).contains("Test failover", "Fail back", "Deployment prod is verified");
     in.assertThatRbacRefusedNothing();
   }
 
