@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.platform.Kubeconfig;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +92,7 @@ record WebPage(String url, Path token, ServiceProcess process) {
   }
 
   private Optional<Integer> openPort() {
-    try (Socket connection = new Socket("127.0.0.1", process.port())) {
+    try (Socket connection = new Socket(InetAddress.ofLiteral("127.0.0.1"), process.port())) {
       return Optional.of(connection.getPort());
     } catch (IOException notYet) {
       return Optional.empty();
