@@ -87,7 +87,6 @@ final class EligibilityFacts {
                     ? "ProtectionRequest %s of VM %s is still being deleted; this request continues once it is gone"
                     : "ProtectionRequest %s already protects VM %s; delete one of the two requests")
                 .formatted(other.name(), request.spec().vmName()))
-        .or(() -> PreflightGate.refusal(view, tenant).filter(_ -> !observer.hasVolumes(request)))
         .or(() -> wrongSite(request))
         .or(() -> takenDisk(request, all))
         .map(fault -> new Eligibility.Result(List.of(fault), Map.of()))
@@ -207,6 +206,11 @@ final class EligibilityFacts {
                     vm)
                 .isPresent())
         .findFirst();
+  }
+
+  /** Git applies a deployment and its requests together, so this is no failure of the request. */
+  Optional<String> preflightWaits(ObservedRequest request) {
+    return PreflightGate.refusal(view, tenant).filter(_ -> !observer.hasVolumes(request));
   }
 
   /** A VM keeps the fencing token of the group that it has left until its copies are deleted. */

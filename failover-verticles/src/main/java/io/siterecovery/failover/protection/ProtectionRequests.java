@@ -212,7 +212,10 @@ public final class ProtectionRequests implements Capability {
                 result.volumes().keySet().stream()
                     .map(claim -> new Disk(claim, claim, null))
                     .toList()),
-            turns.copyWaits(request).or(() -> subjects.releaseWaits(request)),
+            turns
+                .copyWaits(request)
+                .or(() -> subjects.preflightWaits(request))
+                .or(() -> subjects.releaseWaits(request)),
             turns.restartWaits(request).or(() -> nodes.restartWaits(request)),
             observer.group(request),
             machine,

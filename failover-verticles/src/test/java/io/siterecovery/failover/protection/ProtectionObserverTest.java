@@ -62,11 +62,8 @@ class ProtectionObserverTest {
             tenant.name()),
         resource(JsonNodeFactory.instance.objectNode().put("phase", "Observing")));
     ProtectionObserver observer = new ProtectionObserver(services.ports(), view, services.views());
-    assertThat(
-            new EligibilityFacts(services.ports(), view, observer)
-                .validate(request(), List.of())
-                .faults())
-        .singleElement()
+    assertThat(new EligibilityFacts(services.ports(), view, observer).preflightWaits(request()))
+        .get()
         .asString()
         .contains("has not passed its preflight");
   }
