@@ -70,6 +70,7 @@ public final class ProtectionRequests implements Capability {
   private final RestartLock restarts = new RestartLock();
   private final ReconcileQueue<String> queue;
   private final ReconcileLoop policies;
+  private final Instant watchedSince;
 
   /** When this instance last validated each request. */
   private final Map<String, Instant> validatedAt = new HashMap<>();
@@ -78,6 +79,7 @@ public final class ProtectionRequests implements Capability {
     this.ports = services.ports();
     this.fallbacks = new Fallbacks(ports);
     this.runtime = services.runtime();
+    this.watchedSince = runtime.now();
     TenantView view = services.view();
     this.objects = services.store(TypedKind.PROTECTION_REQUEST);
     this.requests = new RequestList(ports, view);
@@ -205,6 +207,7 @@ public final class ProtectionRequests implements Capability {
     ProtectionObservation observed =
         new ProtectionObservation(
             now,
+            watchedSince,
             request.deleting(),
             new Validation(
                 result.faults(),

@@ -31,7 +31,7 @@ final class Interruption implements WriteInterceptor {
   }
 
   private static final long STARTS_AGAIN = 500 * EventQueue.MILLI;
-  private static final long LONG_OUTAGE = 310 * EventQueue.SECOND;
+  static final long LONG_OUTAGE = 310 * EventQueue.SECOND;
   private static final long HAS_LANDED = 50 * EventQueue.MILLI;
   private static final long ASLEEP = 20 * EventQueue.SECOND;
 

@@ -148,6 +148,9 @@ final class ProtectionSchedule {
    */
   Outcome interrupted(int at, Mode how, Successor who) {
     ProtectionRules rules = new ProtectionRules(world, vm, true, this::found);
+    if (who == Successor.LATE) {
+      rules.controlPlaneIsDownFor(Interruption.LONG_OUTAGE);
+    }
     Interruption interruption = new Interruption(events, at, how, who);
     ControlPlane control = control(interruption, () -> 0, () -> 0);
     control.start();

@@ -62,7 +62,7 @@ class ProtectionRulesTest {
   }
 
   /**
-   * @param oneOf each write gets this share of the six kinds of interruption, in turn
+   * @param oneOf each write gets this share of the kinds of interruption, in turn
    */
   private static void interrupt(int oneOf) {
     int writes =

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /**
  * The facts about one ProtectionRequest besides its status.
  *
+ * @param watchedSince when this instance of the control plane took over the deployment
  * @param validation result of the checks, which are made only while nothing has been changed
  * @param copyWaits why the copy may not begin yet
  * @param restartWaits why the VM may not be stopped yet
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  */
 public record ProtectionObservation(
     Instant now,
+    Instant watchedSince,
     boolean deleting,
     Validation validation,
     Optional<String> copyWaits,
@@ -254,7 +256,16 @@ public record ProtectionObservation(
     List<Volume> local =
         volumes.stream().map(v -> new Volume(v.disk(), v.here(), v.here())).toList();
     return new ProtectionObservation(
-        now, deleting, validation, copyWaits, restartWaits, group, vm, local, timeLeft);
+        now,
+        watchedSince,
+        deleting,
+        validation,
+        copyWaits,
+        restartWaits,
+        group,
+        vm,
+        local,
+        timeLeft);
   }
 
   /** This observation without the disks that were removed from the VM, unless that leaves none. */
@@ -266,7 +277,16 @@ public record ProtectionObservation(
     return kept.isEmpty()
         ? this
         : new ProtectionObservation(
-            now, deleting, validation, copyWaits, restartWaits, group, vm, kept, timeLeft);
+            now,
+            watchedSince,
+            deleting,
+            validation,
+            copyWaits,
+            restartWaits,
+            group,
+            vm,
+            kept,
+            timeLeft);
   }
 
   /**

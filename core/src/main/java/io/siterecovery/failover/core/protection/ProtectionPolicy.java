@@ -172,10 +172,12 @@ public final class ProtectionPolicy {
     return observed.isSwitched() ? InitialSync.begin(status, observed) : create(status, observed);
   }
 
+  /** A step gets its time again after a takeover, because nobody may have acted on it before. */
   static boolean isOver(
       ProtectionRequestStatus status, Duration limit, ProtectionObservation observed) {
     Instant since = Objects.requireNonNullElse(status.since(), observed.now());
-    return !observed.now().isBefore(since.plus(limit));
+    return !observed.now().isBefore(since.plus(limit))
+        && !observed.now().isBefore(observed.watchedSince().plus(limit));
   }
 
   static ProtectionStep report(

@@ -11,6 +11,7 @@ import io.siterecovery.model.DrbdVolumeSpecBuilder;
 import io.siterecovery.model.DrbdVolumeStatus;
 import io.siterecovery.model.ProtectionRequestStatus;
 import io.siterecovery.model.ProtectionRequestStatus.Disk;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +70,7 @@ class ChangedVmTest {
             world.status,
             new ProtectionObservation(
                 world.now,
+                Instant.EPOCH,
                 true,
                 new Validation(List.of(), "cluster1", List.of()),
                 Optional.empty(),

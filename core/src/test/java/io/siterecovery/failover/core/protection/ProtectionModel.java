@@ -118,6 +118,7 @@ final class ProtectionModel {
     Disk disk = new Disk(CLAIM, CLAIM, null);
     return new ProtectionObservation(
         now,
+        Instant.EPOCH,
         deleting,
         new Validation(List.of(), "cluster1", List.of(disk)),
         Optional.empty(),

@@ -34,6 +34,7 @@ public final class ProtectionRules {
   private final boolean calm;
   private final BiConsumer<String, String> found;
   private final Set<String> secrets = new TreeSet<>();
+  private long outage;
 
   /**
    * @param calm whether nothing but the control plane is disturbed
@@ -44,6 +45,11 @@ public final class ProtectionRules {
     this.calm = calm;
     this.found = found;
     world.servers().forEach(server -> server.listen(this::changed));
+  }
+
+  /** A VM that was stopped for its switch waits for the control plane, but no longer than that. */
+  public void controlPlaneIsDownFor(long time) {
+    outage = time;
   }
 
   private void changed(ApiServer.Change change) {
@@ -118,7 +124,7 @@ public final class ProtectionRules {
     if (!vm.runs()) {
       found.accept("DesiredVmsRun", "the VM does not run");
     }
-    if (calm && (vm.stops() > times || vm.longestDowntime() >= DrbdOperators.SYNC_TIME)) {
+    if (calm && (vm.stops() > times || vm.longestDowntime() >= outage + DrbdOperators.SYNC_TIME)) {
       found.accept(
           "NoExtraDowntime",
           "the VM was stopped %d times, for up to %d ms"
