@@ -172,7 +172,7 @@ public final class ProtectionPolicy {
     return observed.isSwitched() ? InitialSync.begin(status, observed) : create(status, observed);
   }
 
-  /** A step gets its time again after a takeover, because nobody may have acted on it before. */
+  /** A timeout restarts at a takeover, because the control plane may have been down until then. */
   static boolean isOver(
       ProtectionRequestStatus status, Duration limit, ProtectionObservation observed) {
     Instant since = Objects.requireNonNullElse(status.since(), observed.now());
