@@ -74,6 +74,8 @@ spec:
     authorization: {type: simple}
     config:
       auto.create.topics.enable: false
+      # Otherwise an open connection outlasts the rotation of its password.
+      connections.max.reauth.ms: 300000
       default.replication.factor: {{ min 3 (int .Values.strimzi.replicas) }}
       min.insync.replicas: {{ min 2 (int .Values.strimzi.replicas) }}
       offsets.topic.replication.factor: {{ min 3 (int .Values.strimzi.replicas) }}

@@ -31,6 +31,8 @@ public final class Broker {
   /** Cloud providers take up to about a minute to create a load balancer. */
   private static final Duration LOAD_BALANCER_WAIT = Duration.ofSeconds(90);
 
+  private static final Duration SESSION = Duration.ofMinutes(5);
+
   public static void main(String[] args) {
     try (KubernetesClient client =
         new KubernetesClientBuilder()
@@ -63,7 +65,8 @@ public final class Broker {
                 setting("TENANT_MANAGER_SECRET"), "tenant-manager", PlatformUser.TENANT_MANAGER));
     List<String> hosts = Stream.concat(Stream.of(internal), sites.hosts().stream()).toList();
     KafkaServer kafka =
-        KafkaServer.start(DATA, setting("POD_IP"), internal, sites, authority.issue(hosts));
+        KafkaServer.start(
+            DATA, setting("POD_IP"), internal, sites, authority.issue(hosts), SESSION);
     for (PlatformUser user : users) {
       kafka.admit(user);
     }

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,9 +55,16 @@ final class KafkaServer {
   /**
    * @param host the address to listen on
    * @param internalName the name of the Service for clients in this cluster
+   * @param session how long a login is valid. Without a limit, an open connection would outlast the
+   *     rotation of its password
    */
   static KafkaServer start(
-      Path data, String host, String internalName, SiteAddress sites, PemCertificate certificate)
+      Path data,
+      String host,
+      String internalName,
+      SiteAddress sites,
+      PemCertificate certificate,
+      Duration session)
       throws Exception {
     String login =
         "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%1$s\" password=\"%2$s\" user_%1$s=\"%2$s\";"
@@ -83,7 +91,7 @@ final class KafkaServer {
         listeners.formatted(
             SiteAddress.join(internalName, INTERNAL_PORT),
             SiteAddress.join(sites.advertised(), sites.port())));
-    secure(settings, login, certificate);
+    secure(settings, login, certificate, session);
     sizeForOneBroker(settings);
 
     format(data);
@@ -106,7 +114,7 @@ final class KafkaServer {
   }
 
   private static void secure(
-      Map<String, Object> settings, String login, PemCertificate certificate) {
+      Map<String, Object> settings, String login, PemCertificate certificate, Duration session) {
     settings.put(
         "listener.security.protocol.map",
         "INTERNAL:SASL_SSL,SITES:SASL_SSL,LOCAL:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");
@@ -121,6 +129,8 @@ final class KafkaServer {
     for (String listener : List.of("listener.name.internal.", "listener.name.sites.")) {
       settings.put(listener + "sasl.enabled.mechanisms", "SCRAM-SHA-512");
       settings.put(listener + "scram-sha-512.sasl.jaas.config", SCRAM);
+      settings.put(
+          listener + "scram-sha-512.connections.max.reauth.ms", String.valueOf(session.toMillis()));
     }
     settings.put("ssl.keystore.type", "PEM");
     settings.put("ssl.keystore.certificate.chain", certificate.certificate());

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 
 /**
  * Reads the first and last offsets of topics. It uses an admin client, because a consumer could
@@ -52,7 +53,7 @@ final class TopicOffsets {
 
   /** Succeeds if the brokers are reachable. */
   Future<Void> reachable() {
-    return onOwnContext(admin::describeCluster).mapEmpty();
+    return ask(admin::describeCluster).mapEmpty();
   }
 
   Future<Void> close() {
@@ -61,8 +62,20 @@ final class TopicOffsets {
 
   private Future<Long> offset(String topic, OffsetSpec where) {
     TopicPartition partition = new TopicPartition(topic, 0);
-    return onOwnContext(() -> admin.listOffsets(Map.of(partition, where)))
+    return ask(() -> admin.listOffsets(Map.of(partition, where)))
         .map(found -> Objects.requireNonNull(found.get(partition)).getOffset());
+  }
+
+  /**
+   * Kafka ends a connection that logs in again as another user, as each does once after a rotation.
+   * Only a refusal of the next connection shows that the credential is wrong.
+   */
+  private <T> Future<T> ask(Supplier<Future<T>> call) {
+    return onOwnContext(call)
+        .recover(failure ->
+            failure instanceof SaslAuthenticationException
+                ? onOwnContext(call)
+                : Future.failedFuture(failure));
   }
 
   /** A future of the caller's context would never complete if its deployment stops meanwhile. */

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,8 +61,16 @@ class KafkaLoginsIT {
 
   @BeforeEach
   void start() throws Exception {
-    // Idle connections end soon, so that clients have to log in again.
-    broker = new ListenersBroker(dir.resolve("kafka"), Map.of("connections.max.idle.ms", "1000"));
+    // Idle connections end soon, so that clients have to log in again. Busy ones do as on the
+    // included broker.
+    broker =
+        new ListenersBroker(
+            dir.resolve("kafka"),
+            Map.of(
+                "connections.max.idle.ms",
+                "1000",
+                "listener.name.passwords.scram-sha-512.connections.max.reauth.ms",
+                "3000"));
     broker.kafka().createTopic(TOPIC, true, 1);
     login = Files.createDirectory(dir.resolve("login"));
     Files.writeString(dir.resolve("ca.crt"), broker.authority());
@@ -119,6 +128,44 @@ class KafkaLoginsIT {
     password("scram", "secret");
     isReplaced(
         configuration("SASL_SSL", "SCRAM-SHA-512"), "scram", () -> password("next", "other"));
+  }
+
+  /** Kafka refuses a connection that logs in again as another user, as it does after a rotation. */
+  @Test
+  void a_rotation_is_no_outage_when_a_busy_connection_logs_in_again() throws Exception {
+    scram("scram", "secret", "SCRAM-SHA-512");
+    scram("next", "other", "SCRAM-SHA-512");
+    password("scram", "secret");
+    KafkaEvents events =
+        new KafkaEvents(
+            vertx, configuration("SASL_SSL", "SCRAM-SHA-512"), new SimpleMeterRegistry());
+    try {
+      soon().until(() -> canWrite(events));
+      var subscription = events.reader().subscribe(TOPIC, "prod", _ -> {});
+      get(subscription.caughtUp());
+      get(events.reachable());
+      password("next", "other");
+      scram("scram", "disabled", "SCRAM-SHA-512");
+
+      List<String> failures = new ArrayList<>();
+      soon()
+          .pollInterval(Duration.ofMillis(100))
+          .during(Duration.ofSeconds(7))
+          .until(() -> {
+            try {
+              get(events.reachable());
+              write(events);
+            } catch (Exception e) {
+              failures.add(KafkaLogin.reason(e));
+            }
+            return true;
+          });
+      assertThat(failures).isEmpty();
+      long last = write(events);
+      soon().until(() -> subscription.position() > last);
+    } finally {
+      get(events.close());
+    }
   }
 
   @Test
