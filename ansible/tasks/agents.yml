@@ -52,6 +52,30 @@
       kubectl --kubeconfig {{ kubeconfigs.quorum }} -n {{ platform_namespace }} logs deployment/tenant-manager
   when: credential.resources | length == 0 and not ansible_check_mode
 
+# A server can claim to be any cluster, and could forge the disk states of that cluster's tenants with its credential.
+# The tenant-manager records a cluster on the deployment's Namespace only when it has verified that claim.
+- name: "Wait for the tenant-manager to verify the cluster: {{ site.name }}"
+  kubernetes.core.k8s_info:
+    kubeconfig: "{{ kubeconfigs.quorum }}"
+    kind: Namespace
+    name: "dr-{{ deployment }}"
+  register: home
+  vars: &record
+    record: "{{ home.resources[0].metadata.annotations['siterecovery.trilio.io/replaced-sites'] | default('{}') | string | from_yaml }}"
+    is_verified: "{{ (record[site.role] | default(''))[:12] == system.resources[0].metadata.uid[:12] }}"
+  until: is_verified | bool or ansible_check_mode
+  retries: "{{ (wait_seconds | int / 5) | int }}"
+  delay: 5
+  failed_when: false
+
+- name: "Fail if the cluster was not verified: {{ site.name }}"
+  ansible.builtin.fail:
+    msg: >-
+      The tenant-manager has not verified that {{ site.name }} is the cluster that it claims to be, so its node agents get no
+      credential. To find out why, run: bin/pgctl deployment preflight {{ deployment }}
+  vars: *record
+  when: not is_verified | bool and not ansible_check_mode
+
 - name: "Read the included broker's address: {{ site.name }}"
   kubernetes.core.k8s_info:
     kubeconfig: "{{ kubeconfigs.quorum }}"

@@ -81,6 +81,7 @@ class LinstorIT {
     // Only the primary site has the snapshot API, and neither has its controller.
     define(
         "cluster1", "VolumeSnapshotClass", "volumesnapshotclasses", "snapshot.storage.k8s.io/v1");
+    List<String> uids = new ArrayList<>();
     for (int site = 0; site < 2; site++) {
       WorkloadPlayers.installCrds(SERVERS.get(site).administrator("players"));
       String uid =
@@ -91,7 +92,10 @@ class LinstorIT {
           "-n site-recovery create secret generic --from-literal=user=agents site-"
               + uid.substring(0, 12)
               + "-agents");
+      uids.add(uid);
     }
+    kubectl("cluster3", "create namespace dr-prod");
+    kubectl("cluster3", PlaybooksIT.recordSites(uids.getFirst(), uids.getLast()));
     Files.writeString(home.resolve("piraeus.yaml"), PiraeusPlayer.release());
     Files.writeString(
         home.resolve("linstor.yaml"),

@@ -1,10 +1,13 @@
 package io.siterecovery.tests.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.ReplacedSites;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.sandbox.players.WorkloadPlayers;
 import io.siterecovery.tests.clusters.EmbeddedCluster;
@@ -39,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 class PlaybooksIT {
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final String KAFKA =
+      " -e kafka_bootstrap_servers=kafka:9093 -e kafka_security_protocol=PLAINTEXT -e kafka_ca_secret=ca";
 
   @TempDir static Path home;
   private static final Vertx VERTX = Vertx.vertx();
@@ -136,6 +141,7 @@ class PlaybooksIT {
         .type("helm uninstall other --kubeconfig ~/.kube/config-cluster1 -n elsewhere");
     prepareSites(SERVERS.subList(0, 2), "cluster3");
     kubectl("cluster2", createDeployment("their-drbd-operator"));
+    anUnverifiedClusterGetsNoCredential();
     assertThat(installOperatorModel(SERVERS.get(2)))
         .contains("cluster2 already has a DRBD Operator (Deployment/their-drbd-operator)");
     assertThat(kubectl("cluster1", "-n site-recovery get daemonset drbd-operator-node -o yaml"))
@@ -152,6 +158,28 @@ class PlaybooksIT {
     String label = "-o jsonpath={.spec.template.metadata.labels.app}";
     assertThat(kubectl("cluster3", "-n site-recovery get deployment control-plane " + label))
         .isEqualTo("protection-controller");
+  }
+
+  private static void anUnverifiedClusterGetsNoCredential() throws Exception {
+    recordSites("cluster3", SERVERS.get(0), SERVERS.get(4));
+    assertThatThrownBy(() -> installOperatorModel(SERVERS.get(2), KAFKA + " -e wait_seconds=15"))
+        .hasMessageContaining("has not verified that cluster2 is the cluster that it claims to be");
+    String secrets = "-n site-recovery get secrets -o name";
+    assertThat(kubectl("cluster1", secrets)).contains("drbd-agent-kafka");
+    assertThat(kubectl("cluster2", secrets)).doesNotContain("drbd-agent-kafka");
+    recordSites("cluster3", SERVERS.get(0), SERVERS.get(1));
+  }
+
+  private static void recordSites(
+      String quorum, KubernetesApiServer primary, KubernetesApiServer dr) throws Exception {
+    kubectl(quorum, recordSites(primary.kubeSystemUid(), dr.kubeSystemUid()));
+  }
+
+  /** Arguments of kubectl that do what the tenant-manager does when it has verified the sites. */
+  static String recordSites(String primary, String dr) {
+    return "annotate namespace dr-prod --overwrite '%s=%s'"
+        .formatted(
+            ApiGroups.REPLACED_SITES, new ReplacedSites(primary, dr, List.of()).annotation());
   }
 
   /** {@code kubectl create deployment} sends protobuf, which the embedded server cannot read. */
@@ -188,6 +216,8 @@ class PlaybooksIT {
               + site.kubeSystemUid().substring(0, 12)
               + "-agents");
     }
+    kubectl(quorum, "create namespace dr-prod");
+    recordSites(quorum, sites.getFirst(), sites.getLast());
   }
 
   @Test
@@ -232,9 +262,7 @@ class PlaybooksIT {
    * @param quorum the third cluster, or the DR cluster of two
    */
   private static String installOperatorModel(KubernetesApiServer quorum) throws Exception {
-    return installOperatorModel(
-        quorum,
-        " -e kafka_bootstrap_servers=kafka:9093 -e kafka_security_protocol=PLAINTEXT -e kafka_ca_secret=ca");
+    return installOperatorModel(quorum, KAFKA);
   }
 
   private static String installOperatorModel(KubernetesApiServer quorum, String kafka)
