@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A user with rights in one namespace at the sites gains no others through the control plane. */
+/**
+ * A user with rights in one namespace at the sites gains no others through the control plane. The
+ * user nina belongs to the deployment prod, and sam to staging, which shares both clusters.
+ */
 @Tag("resource-sync")
 class NamespaceRightsE2E {
 
@@ -42,6 +45,24 @@ class NamespaceRightsE2E {
       metadata: {name: owner, namespace: production}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: owner}
       subjects: [{apiGroup: rbac.authorization.k8s.io, kind: User, name: nina}]
+      """;
+
+  /** KubeVirt lets every user read these. */
+  private static final String COMMON_RIGHTS =
+      """
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: ClusterRole
+      metadata: {name: instance-types}
+      rules:
+        - apiGroups: [instancetype.kubevirt.io]
+          resources: [virtualmachineclusterinstancetypes]
+          verbs: [get, list]
+      ---
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: ClusterRoleBinding
+      metadata: {name: instance-types}
+      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: instance-types}
+      subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: 'system:authenticated'}]
       """;
 
   private static final String SIZED_VM =
@@ -81,7 +102,24 @@ class NamespaceRightsE2E {
 
   @BeforeEach
   void grantRights() {
-    List.of(in.primary, in.dr).forEach(site -> site.apply(RIGHTS));
+    String neighbour = RIGHTS.replace(NAMESPACE, "staging").replace("nina", "sam");
+    for (Kubectl site : List.of(in.primary, in.dr)) {
+      site.apply(String.join("---\n", RIGHTS, neighbour, COMMON_RIGHTS));
+    }
+  }
+
+  @Test
+  void a_test_does_not_reveal_the_namespace_of_another_tenant() {
+    protectTested();
+    assertThat(in.dr.run("get", "vm", "-n", "staging", "--as=sam").code()).isZero();
+    assertThat(in.dr.run("get", "vm", "-n", "staging", "--as=nina").text()).contains("Forbidden");
+    try {
+      assertThat(test("theirs", ", testNamespace: staging").replace("staging", "nowhere"))
+          .startsWith("Failed")
+          .isEqualTo(test("absent", ", testNamespace: nowhere"));
+    } finally {
+      in.dr.ok("delete", "tfo", "theirs", "absent", "-n", NAMESPACE, "--ignore-not-found");
+    }
   }
 
   @Test
@@ -124,7 +162,7 @@ class NamespaceRightsE2E {
     until(() -> phase(in.primary, NAMESPACE, "sized").equals("Running"));
     createAsUser(in.primary, group(CANONICAL, NAMESPACE, "sized", "sized"));
     until(() -> in.dr.run("get", "vm", "sized", "-n", NAMESPACE).code() == 0);
-    assertThat(in.dr.ok("get", "vmclusterinstancetype", "-o", "name")).isBlank();
+    assertThat(in.dr.ok("get", "vmclusterinstancetype", "-o", "name", "--as=sam")).isBlank();
 
     healthy(in.primary, NAMESPACE, "sized");
     in.primary.apply(failover(CANONICAL, NAMESPACE, "away", "sized", "dr"));
@@ -135,7 +173,7 @@ class NamespaceRightsE2E {
     until(() -> in.dr.field("pg", "sized", NAMESPACE, synced).equals("True"));
     in.dr.apply(failover(CANONICAL, NAMESPACE, "home", "sized", "primary"));
     completes(in.dr, NAMESPACE, "home");
-    assertThat(in.dr.ok("get", "vmclusterinstancetype", "-o", "name")).isBlank();
+    assertThat(in.dr.ok("get", "vmclusterinstancetype", "-o", "name", "--as=sam")).isBlank();
   }
 
   @Test
@@ -145,7 +183,7 @@ class NamespaceRightsE2E {
     try {
       in.dr.ok("annotate", "pg", "tested", "-n", NAMESPACE, "--as=nina", IGNORE_OBSTACLES + "=all");
 
-      assertThat(test("over-quota"))
+      assertThat(test("over-quota", ""))
           .startsWith("Failed")
           .contains("ResourceQuota compute in namespace production");
       assertThat(in.dr.field("tfo", "over-quota", NAMESPACE, "{.status.writePause}")).isEmpty();
@@ -160,8 +198,10 @@ class NamespaceRightsE2E {
     protectTested();
     in.dr.ok("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted");
     in.dr.apply(QUOTA.replace("512Mi", "2Gi"));
+    // The other tenant's quota has no effect on it.
+    in.dr.apply(QUOTA.replace(NAMESPACE, "staging"));
     try {
-      assertThat(test("restricted")).startsWith("Succeeded");
+      assertThat(test("restricted", "")).startsWith("Succeeded");
       assertThat(in.dr.ok("get", "namespace", "dr-test-isolated", "--show-labels"))
           .contains("pod-security.kubernetes.io/enforce=restricted");
     } finally {
@@ -177,16 +217,16 @@ class NamespaceRightsE2E {
   }
 
   /** Runs a test as the user, and returns its result and message. */
-  private String test(String name) {
+  private String test(String name, String moreFields) {
     createAsUser(
         in.dr,
         """
         apiVersion: siterecovery.trilio.io/v1alpha1
         kind: TestFailover
         metadata: {name: %s, namespace: production}
-        spec: {protectionGroupRef: {name: tested}, cleanupPolicy: Manual}
+        spec: {protectionGroupRef: {name: tested}, cleanupPolicy: Manual%s}
         """
-            .formatted(name));
+            .formatted(name, moreFields));
     until(() -> !in.dr.field("tfo", name, NAMESPACE, "{.status.result}").isEmpty());
     return in.dr.field("tfo", name, NAMESPACE, "{.status.result}: {.status.message}");
   }

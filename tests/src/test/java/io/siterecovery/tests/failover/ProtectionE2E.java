@@ -11,6 +11,7 @@ import static io.siterecovery.tests.failover.ProtectedVms.alias;
 import static io.siterecovery.tests.failover.ProtectedVms.claim;
 import static io.siterecovery.tests.failover.ProtectedVms.request;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.sandbox.quickstart.ProtectionManifests;
 import java.util.List;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A VM on ordinary disks is replicated by the DRBD Operator. Its guest never loses a write. */
 @Tag("drbd-operator")
 class ProtectionE2E {
+
+  private static final String PREFLIGHT = "has not passed its preflight";
 
   private static final String[] STEPS = {
     "get",
@@ -120,6 +123,45 @@ class ProtectionE2E {
     assertThat(earlier.code()).isEqualTo(1);
     assertThat(earlier.text().replaceAll("\\s+", " "))
         .contains("DRBD Operator's disks have no earlier snapshots", "pgctl test ledger -n ledger");
+  }
+
+  /** Git applies a deployment and its requests together. */
+  @Test
+  void a_request_waits_until_its_deployment_has_passed_the_preflight(FailoverWorld in) {
+    ProtectedVms vms = ProtectedVms.start(in, "early");
+    String guest = vms.guest("early");
+    try {
+      showPhase(in, "Observing");
+      // The control plane has one watch for each kind, so wait until it has seen the phase.
+      in.primary.apply(group(CANONICAL, NAMESPACE, "early", "early"));
+      await()
+          .atMost(FailoverWorld.TIMEOUT)
+          .until(() -> in.primary.field("pg", "early", NAMESPACE, "{.status}").contains(PREFLIGHT));
+      in.primary.ok("delete", "pg", "early", "-n", NAMESPACE);
+
+      in.quorum.apply(request("early"));
+      String status = "{.status.phase}: {.status.message}";
+      await()
+          .atMost(FailoverWorld.TIMEOUT)
+          .until(
+              () -> in.quorum.field("protect", "protect-early", QUORUM, status),
+              text -> text.contains(PREFLIGHT) || text.startsWith("Protected"));
+      assertThat(in.quorum.field("protect", "protect-early", QUORUM, status))
+          .startsWith("Validating")
+          .contains(PREFLIGHT);
+      assertThat(in.quorum.ok("get", "dv", "-n", QUORUM, "-o", "name")).doesNotContain("early");
+      assertThat(vms.guest("early")).isEqualTo(guest);
+    } finally {
+      showPhase(in, "Active");
+    }
+    vms.reaches("early", "Protected");
+  }
+
+  /** This world has no tenant-manager. */
+  private static void showPhase(FailoverWorld in, String phase) {
+    String patch = "{\"status\": {\"phase\": \"%s\"}}".formatted(phase);
+    in.quorum.ok(
+        "patch", "pz/operator", "-n", QUORUM, "--subresource=status", "--type=merge", "-p", patch);
   }
 
   @Test
