@@ -6,15 +6,16 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of a deployment; an absent value means the default. No limit applies to emergency
- * failovers.
+ * The limits of a deployment; the API gives a new one the {@link #DEFAULTS} for absent values. No
+ * limit applies to emergency failovers.
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Limits(
     @Nullable Integer groups,
     @Nullable Integer virtualMachines,
     @Nullable Integer failoversAtOnce,
     @Nullable Integer eventBytesPerSecond,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer snapshotsPerVm) {
+    @Nullable Integer snapshotsPerVm) {
 
   public static final int GROUPS = 100;
   public static final int VIRTUAL_MACHINES = 1_000;
@@ -23,6 +24,8 @@ public record Limits(
 
   public static final Limits DEFAULTS =
       new Limits(GROUPS, VIRTUAL_MACHINES, FAILOVERS_AT_ONCE, EVENT_BYTES_PER_SECOND, null);
+
+  public static final Limits NONE = new Limits(null, null, null, null, null);
 
   /** The given limits, with defaults for absent values. */
   public static Limits orDefaults(@Nullable Limits given) {

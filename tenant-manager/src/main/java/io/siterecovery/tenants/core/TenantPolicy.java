@@ -1,5 +1,7 @@
 package io.siterecovery.tenants.core;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
@@ -37,7 +39,7 @@ public record TenantPolicy(
 
   /** The policy of a deployment whose Namespace has not been read yet. */
   public static final TenantPolicy DEFAULT =
-      new TenantPolicy("pooled", "C", List.of(), Limits.DEFAULTS, false);
+      new TenantPolicy("pooled", "C", List.of(), Limits.NONE, false);
 
   /** Isolation of a deployment that is being removed: no instance runs it. */
   public static final String UNASSIGNED = "none";
@@ -51,7 +53,10 @@ public record TenantPolicy(
         Boolean.TRUE.equals(request.platformSite()));
   }
 
-  /** Reads the policy from a Namespace. Missing or invalid values fall back to the defaults. */
+  /**
+   * Reads the policy from a Namespace. As for the control plane, a missing or invalid limit is no
+   * limit. Other values fall back to the defaults.
+   */
   public static TenantPolicy read(
       @Nullable Map<String, String> labels, @Nullable Map<String, String> annotations) {
     Map<String, String> marks = annotations == null ? Map.of() : annotations;
@@ -103,12 +108,12 @@ public record TenantPolicy(
 
   private static Limits limits(@Nullable String json) {
     if (json == null) {
-      return Limits.DEFAULTS;
+      return Limits.NONE;
     }
     try {
-      return Limits.orDefaults(ResourceJson.mapper().readValue(json, Limits.class));
+      return requireNonNullElse(ResourceJson.mapper().readValue(json, Limits.class), Limits.NONE);
     } catch (JsonProcessingException e) {
-      return Limits.DEFAULTS;
+      return Limits.NONE;
     }
   }
 }

@@ -70,6 +70,15 @@ class DeploymentTest {
   }
 
   @Test
+  void a_limit_that_the_namespace_does_not_set_is_not_shown() {
+    TenantPolicy fromGit =
+        TenantPolicy.read(null, Map.of("siterecovery.trilio.io/limits", "{\"groups\": 5}"));
+    assertThat(DeploymentView.of("git", Optional.empty(), Optional.empty(), fromGit).path("limits"))
+        .hasToString("{\"groups\":5}");
+    assertThat(TenantPolicy.read(null, null).limits()).isEqualTo(Limits.NONE);
+  }
+
+  @Test
   void a_missing_or_invalid_policy_falls_back_to_the_defaults() {
     assertThat(TenantPolicy.read(null, null)).isEqualTo(TenantPolicy.DEFAULT);
     assertThat(TenantPolicy.read(Map.of(), Map.of("siterecovery.trilio.io/limits", "{")))
