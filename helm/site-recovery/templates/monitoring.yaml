@@ -13,16 +13,9 @@ spec:
   selector:
     matchLabels: {{- include "site-recovery.selector" $this | nindent 6 }}
   endpoints:
-    - port: http
+    - port: {{ eq $component "tenant-manager" | ternary "metrics" "http" }}
       # Critical alerts are due within a minute.
       interval: 15s
-      {{- if eq $component "tenant-manager" }}
-      scheme: https
-      # For this name, the API shows a certificate from its own CA even if certificateSecret is set.
-      tlsConfig:
-        serverName: tenant-manager.site-recovery.internal
-        ca: {secret: {name: siterecovery-ca, key: ca.crt}}
-      {{- end }}
 {{- end }}
 {{- end }}
 {{- if include "site-recovery.monitored" (dict "root" . "kind" "PrometheusRule") }}

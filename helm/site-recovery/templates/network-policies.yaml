@@ -15,18 +15,20 @@ spec:
     matchLabels: {{- include "site-recovery.selector" $this | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
+    {{- if ne $component "control-plane" }}
     - ports: [{protocol: TCP, port: 8080}]
-      {{- if eq $component "control-plane" }}
-      # Its metrics name the groups of all tenants, and need no login. A kubelet can always reach its own pods.
+    {{- end }}
+    {{- if eq $component "broker" }}
+    - ports: [{protocol: TCP, port: 9093}, {protocol: TCP, port: 9094}]
+    {{- else }}
+    # Metrics name all tenants, and need no login. A kubelet can always reach its own pods.
+    - ports: [{protocol: TCP, port: {{ eq $component "tenant-manager" | ternary 8081 8080 }}}]
       from:
         - namespaceSelector:
             matchExpressions:
               - key: kubernetes.io/metadata.name
                 operator: In
                 values: {{ concat (list $.Release.Namespace "monitoring" "openshift-user-workload-monitoring") ($.Values.networkPolicy.metricsNamespaces | default list) | toJson }}
-      {{- end }}
-    {{- if eq $component "broker" }}
-    - ports: [{protocol: TCP, port: 9093}, {protocol: TCP, port: 9094}]
     {{- end }}
   egress:
     # DNS. On OpenShift the DNS pods listen on 5353.

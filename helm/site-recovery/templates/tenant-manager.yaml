@@ -35,6 +35,8 @@ spec:
           env: {{- include "site-recovery.settings" $this | nindent 12 }}
             - name: SITE_RECOVERY_HTTP_HOST
               value: 0.0.0.0
+            - name: SITE_RECOVERY_METRICS_PORT
+              value: "8081"
             - name: SITE_RECOVERY_NAMESPACE
               value: {{ .Release.Namespace | quote }}
             - name: SITE_RECOVERY_KAFKA_REPLICATION
@@ -49,6 +51,7 @@ spec:
             {{- end }}
           ports:
             - {name: http, containerPort: 8080}
+            - {name: metrics, containerPort: 8081}
           resources:
             requests: {cpu: {{ .Values.tenantManager.cpu }}, memory: {{ .Values.tenantManager.memory }}}
             limits: {memory: {{ .Values.tenantManager.memory }}}
@@ -88,3 +91,4 @@ spec:
   selector: {{- include "site-recovery.selector" $this | nindent 4 }}
   ports:
     - {name: http, port: 8080, targetPort: http, appProtocol: https}
+    - {name: metrics, port: 8081, targetPort: metrics}

@@ -86,6 +86,7 @@ public record Configuration(
    * @param forbidden ranges that no deployment's API server may use, besides those that are always
    *     forbidden
    * @param certificate absent: plain HTTP, for a sandbox or behind a TLS proxy
+   * @param metricsPort 0: no metrics are served
    */
   public record Onboarding(
       String namespace,
@@ -93,7 +94,8 @@ public record Configuration(
       int requestsPerSecond,
       int kafkaReplication,
       List<AddressRules.Cidr> forbidden,
-      @Nullable Certificate certificate) {}
+      @Nullable Certificate certificate,
+      int metricsPort) {}
 
   /** A certificate chain and its private key, as PEM files. */
   public record Certificate(Path chain, Path key) {}
@@ -132,7 +134,8 @@ public record Configuration(
                 values.number(Setting.API_REQUESTS_PER_SECOND, 1, 100_000),
                 values.number(Setting.KAFKA_REPLICATION, 1, 15),
                 values.ranges(Setting.FORBIDDEN_CIDRS),
-                certificate));
+                certificate,
+                values.number(Setting.METRICS_PORT, 0, 65_535)));
     if (!values.faults.isEmpty()) {
       throw new Faulty(values.faults);
     }

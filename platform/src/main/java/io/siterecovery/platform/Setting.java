@@ -33,6 +33,9 @@ public enum Setting {
       "",
       "PEM file with the onboarding API's certificate chain (tenant-manager); reloaded every hour; if empty, the API uses plain HTTP, unless it runs with `--issue-certificates`"),
   HTTP_KEY_FILE("", "PEM file with that certificate's private key"),
+  METRICS_PORT(
+      "0",
+      "port on which the tenant-manager serves `/metrics`, or 0 for none. They name all deployments, so keep that port from the API's users"),
   KUBERNETES_DEADLINE_MS("5000", "timeout for each Kubernetes API call, in milliseconds"),
   STOP_TIMEOUT_SECONDS("10", "how long to wait for a graceful shutdown before exiting"),
   NAMESPACE(

@@ -70,6 +70,7 @@ final class ProductProcesses {
     environment.put("SITE_RECOVERY_HTTP_HOST", "127.0.0.1");
     int port = freePort();
     environment.put(ServiceProcess.PORT, String.valueOf(port));
+    environment.put(ServiceProcess.METRICS_PORT, String.valueOf(freePort()));
     ServiceProcess process =
         cleanup.hold(
             ServiceProcess.start(

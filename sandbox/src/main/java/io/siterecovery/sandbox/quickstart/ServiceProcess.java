@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceProcess implements AutoCloseable {
 
   static final String PORT = "SITE_RECOVERY_HTTP_PORT";
+  static final String METRICS_PORT = "SITE_RECOVERY_METRICS_PORT";
 
   private static final String JAVA_OPTIONS = "SITE_RECOVERY_JAVA_OPTIONS";
 
@@ -83,9 +84,14 @@ public final class ServiceProcess implements AutoCloseable {
     return log;
   }
 
-  /** The port of {@code /readyz} and {@code /metrics} on 127.0.0.1. */
+  /** The port of {@code /readyz} on 127.0.0.1. */
   public int port() {
     return Integer.parseInt(environment.getOrDefault(PORT, ""));
+  }
+
+  /** The port of {@code /metrics} on 127.0.0.1. */
+  public int metricsPort() {
+    return Integer.parseInt(environment.getOrDefault(METRICS_PORT, String.valueOf(port())));
   }
 
   synchronized void requireRestartable() {

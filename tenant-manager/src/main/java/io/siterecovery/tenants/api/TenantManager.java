@@ -199,6 +199,9 @@ public final class TenantManager extends VerticleBase {
                     callers,
                     new CallerRateLimiter(requestsPerSecond, TimeMeter.SYSTEM_NANOTIME))
                 .router(vertx));
+    if (onboarding.metricsPort() != 0) {
+      await(serveMetrics(onboarding.metricsPort()));
+    }
     HttpServer server = await(serve(router, issued));
     LOG.atInfo().addKeyValue("port", server.actualPort()).log("tenant manager started");
     return Future.succeededFuture();
@@ -260,6 +263,14 @@ public final class TenantManager extends VerticleBase {
               .putHeader("Content-Type", "application/json")
               .end(new JsonObject().put("ready", ready).encode() + "\n");
         });
+  }
+
+  /**
+   * The metrics name all deployments, which the API hides from its callers. A NetworkPolicy or a
+   * firewall can tell the two kinds of client apart only if they use different ports.
+   */
+  private Future<HttpServer> serveMetrics(int port) {
+    Router router = Router.router(vertx);
     router
         .get("/metrics")
         .handler(context ->
@@ -267,6 +278,7 @@ public final class TenantManager extends VerticleBase {
                 .response()
                 .putHeader("Content-Type", "text/plain; version=0.0.4")
                 .end(metrics.scrape()));
+    return vertx.createHttpServer().requestHandler(router).listen(port, configuration.httpHost());
   }
 
   /** The permissions that preflight checks, read from the manifest that administrators apply. */

@@ -121,7 +121,11 @@ final class PublicOutputs {
 
   static String scrape(ServiceProcess process, String path)
       throws IOException, InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + process.port() + path);
+    return scrape(path.equals("/metrics") ? process.metricsPort() : process.port(), path);
+  }
+
+  static String scrape(int port, String path) throws IOException, InterruptedException {
+    URI uri = URI.create("http://127.0.0.1:" + port + path);
     return HTTP.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
   }
 

@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.sandbox.quickstart.ServiceProcess;
 import io.siterecovery.tests.failover.OnboardingApi.Answer;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,6 +63,16 @@ class TenantIsolationE2E {
 
     assertThat(platform.call("PATCH", PROD, change.toString()).code()).isEqualTo(200);
     assertThat(tenant.call("PATCH", PROD, own).code()).isEqualTo(200);
+  }
+
+  @Test
+  void the_port_of_the_api_does_not_name_the_other_deployments() throws Exception {
+    assertThat(tenant.get("/deployments").text()).contains("prod").doesNotContain("staging");
+    ServiceProcess api = in.world.tenantManager();
+    assertThat(PublicOutputs.scrape(api.metricsPort(), "/metrics")).contains("staging");
+    for (String path : List.of("/metrics", "/readyz", "/healthz")) {
+      assertThat(PublicOutputs.scrape(api.port(), path)).as(path).doesNotContain("staging");
+    }
   }
 
   @Test
@@ -127,6 +139,12 @@ class TenantIsolationE2E {
 
     setLimits("{\"groups\": 5}");
     await().atMost(TIMEOUT).until(() -> platform.get(staging).at("/message").isEmpty());
+
+    // The control plane enforces only what the annotation sets, so the API neither shows nor adds
+    // more.
+    assertThat(platform.get(staging).json().path("limits")).hasToString("{\"groups\":5}");
+    Answer changed = platform.call("PATCH", staging, "{\"limits\": {\"failoversAtOnce\": 3}}");
+    assertThat(changed.json().path("limits")).hasToString("{\"groups\":5,\"failoversAtOnce\":3}");
   }
 
   private void setLimits(String json) {

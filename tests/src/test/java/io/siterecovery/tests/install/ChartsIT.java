@@ -10,11 +10,14 @@ import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
 import io.siterecovery.tests.conformance.Target;
 import io.siterecovery.tests.install.HelmCli.Release;
 import io.vertx.core.Vertx;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -220,8 +223,6 @@ class ChartsIT {
     assertThat(api)
         .contains("args: [--issue-certificates]", "appProtocol: https")
         .contains("path: /readyz, port: http, scheme: HTTPS")
-        .contains("serverName: " + OnboardingTls.SERVER_NAME, "name: " + OnboardingTls.CA_SECRET)
-        .doesNotContain("insecureSkipVerify")
         .isEqualTo(rendered("site-recovery", monitored).replaceAll("(?m)^walk.go.*$", ""));
     for (String url : List.of("https://tenant-manager:8080", "http://tenant-manager:8080")) {
       assertThat(rendered("site-manager", "--set", "api.url=" + url))
@@ -234,9 +235,38 @@ class ChartsIT {
   }
 
   @Test
-  void only_listed_namespaces_read_the_control_planes_metrics() throws Exception {
-    assertThat(rendered("site-recovery", "--set", "networkPolicy.metricsNamespaces={own}"))
-        .contains("values: [\"dr\",\"monitoring\",\"openshift-user-workload-monitoring\",\"own\"]");
+  void only_listed_namespaces_reach_the_ports_that_prometheus_scrapes() throws Exception {
+    String values = "monitoring.objects=Always,networkPolicy.metricsNamespaces={own}";
+    Map<String, JsonNode> objects = new HashMap<>();
+    for (JsonNode one : parsed(rendered("site-recovery", "--set", values))) {
+      objects.put(one.path("kind").asText() + " " + one.at("/metadata/name").asText(), one);
+    }
+    for (String component : List.of("control-plane", "tenant-manager")) {
+      JsonNode scraped = objects.get("ServiceMonitor " + component).at("/spec/endpoints/0/port");
+      List<JsonNode> ports =
+          objects
+              .get("Deployment " + component)
+              .at("/spec/template/spec/containers/0/ports")
+              .valueStream()
+              .filter(port -> port.path("name").equals(scraped))
+              .map(port -> port.path("containerPort"))
+              .toList();
+      assertThat(objects.get("NetworkPolicy " + component).at("/spec/ingress"))
+          .as(component)
+          .filteredOn(rule -> rule.findValues("port").containsAll(ports))
+          .singleElement()
+          .extracting(rule -> rule.findPath("values").toString())
+          .isEqualTo("[\"dr\",\"monitoring\",\"openshift-user-workload-monitoring\",\"own\"]");
+    }
+  }
+
+  private static List<JsonNode> parsed(String rendered) throws IOException {
+    try (MappingIterator<JsonNode> all =
+        new YAMLMapper()
+            .readerFor(JsonNode.class)
+            .readValues(rendered.replaceAll("(?m)^walk.go.*$", ""))) {
+      return all.readAll();
+    }
   }
 
   @Test
@@ -245,18 +275,14 @@ class ChartsIT {
     assertThat(rendered("site-recovery", "--set", monitored)).doesNotContain("SiteRecoveryTest\n");
     String rules =
         rendered(
-                "site-recovery",
-                "--set",
-                monitored + ",monitoring.testAlert=true",
-                "-s",
-                "templates/monitoring.yaml")
-            .replaceAll("(?m)^walk.go.*$", "");
-    try (MappingIterator<JsonNode> all =
-        new YAMLMapper().readerFor(JsonNode.class).readValues(rules)) {
-      assertThat(all.readAll())
-          .flatMap(object -> object.at("/spec/groups").findValuesAsText("alert"))
-          .contains("SiteRecoveryTest", "SiteRecoverySiteDown");
-    }
+            "site-recovery",
+            "--set",
+            monitored + ",monitoring.testAlert=true",
+            "-s",
+            "templates/monitoring.yaml");
+    assertThat(parsed(rules))
+        .flatMap(object -> object.at("/spec/groups").findValuesAsText("alert"))
+        .contains("SiteRecoveryTest", "SiteRecoverySiteDown");
   }
 
   @Test
