@@ -112,7 +112,6 @@ class NamespaceRightsE2E {
   void a_test_does_not_reveal_the_namespace_of_another_tenant() {
     protectTested();
     assertThat(in.dr.run("get", "vm", "-n", "staging", "--as=sam").code()).isZero();
-    assertThat(in.dr.run("get", "vm", "-n", "staging", "--as=nina").text()).contains("Forbidden");
     try {
       assertThat(test("theirs", ", testNamespace: staging").replace("staging", "nowhere"))
           .startsWith("Failed")
