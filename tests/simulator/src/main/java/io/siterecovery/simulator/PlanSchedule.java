@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,10 +71,13 @@ final class PlanSchedule {
   }
 
   private static final String HOME = "dr-prod";
+  private static final String OPERATOR_TIMEOUT = ApiGroups.PREFIX + "OPERATOR_TIMEOUT";
   private static final long SECOND = EventQueue.SECOND;
   private static final long TIMEOUT = 900 * SECOND;
   private static final long QUIET = 10 * SECOND;
   private static final long SEED = 1;
+  private static final Pattern EXPIRED =
+      Pattern.compile("no control plane (read|attended)|has expired|acquire the failover lock");
 
   private static final String PLAN =
       """
@@ -89,6 +93,7 @@ final class PlanSchedule {
       """;
 
   private final Course course;
+  private final boolean hasLongOutage;
   private final EventQueue events = new EventQueue();
   private final Layout layout;
   private final RunTrace trace;
@@ -110,6 +115,7 @@ final class PlanSchedule {
 
   PlanSchedule(Course course, int at, Mode how, Successor who, Bugs bugs, boolean traced) {
     this.course = course;
+    hasLongOutage = who == Successor.LATE;
     layout = course == Course.EVACUATED ? Layout.of(3).withQuorumAtEast() : Layout.of(3);
     RandomSource random = new RandomSource(SEED);
     trace = new RunTrace(events, traced);
@@ -185,8 +191,11 @@ final class PlanSchedule {
     long deadline = events.micros() + TIMEOUT;
     while (violation().isEmpty() && events.micros() < deadline && !isOver()) {
       until(events.micros() + SECOND);
+      if (hasLongOutage) {
+        List.of(ResourceKind.RECOVERY_RUN, ResourceKind.FAILOVER).forEach(this::repeatExpired);
+      }
       quorum.list(ResourceKind.RECOVERY_RUN, HOME).forEach(this::answer);
-      rules.checkSecond();
+      rules.checkSecond(control.anyAtWork());
     }
     rules.checkEnd();
     return new Outcome(
@@ -200,11 +209,34 @@ final class PlanSchedule {
 
   private boolean isOver() {
     return quorum.list(ResourceKind.RECOVERY_RUN, HOME).findAny().isPresent()
-        && quorum
-            .list(ResourceKind.RECOVERY_RUN, HOME)
-            .allMatch(run -> !run.text("status", "state").isEmpty())
+        && quorum.list(ResourceKind.RECOVERY_RUN, HOME).allMatch(PlanSchedule::hasEnded)
         && (oracle == null
             || (oracle.end().open().isEmpty() && events.micros() - oracle.lastWrite() > QUIET));
+  }
+
+  private static boolean hasEnded(Stored request) {
+    return !request.text("status", "state").isEmpty()
+        && request.at("metadata", "finalizers").isEmpty();
+  }
+
+  /** A user's request that had not begun before a long outage expires, and the user repeats it. */
+  private void repeatExpired(ResourceKind kind) {
+    Author user = Author.ofUser("operator");
+    for (Stored request : quorum.list(kind, HOME).filter(PlanSchedule::hasEnded).toList()) {
+      if (course != Course.TEST
+          && request.annotation(ApiGroups.RUN_UID).isEmpty()
+          && EXPIRED.matcher(request.text("status", "message")).find()) {
+        ObjectNode again = Objects.object(kind, HOME, request.key().name());
+        for (String key : List.of(ApiGroups.ORDERED_BY, OPERATOR_TIMEOUT)) {
+          if (!request.annotation(key).isEmpty()) {
+            again.withObject("/metadata/annotations").put(key, request.annotation(key));
+          }
+        }
+        again.set("spec", request.at("spec").deepCopy());
+        quorum.delete(user, request.key(), request.uid());
+        quorum.create(user, kind, again);
+      }
+    }
   }
 
   private void until(long micros) {
@@ -252,8 +284,13 @@ final class PlanSchedule {
   }
 
   private void answer(Stored run) {
+    String message = run.text("status", "message");
     for (JsonNode step : run.at("status", "steps")) {
-      if (step.path("paused").asBoolean()) {
+      if (message.endsWith("action: Confirm")) {
+        if (message.contains("step: " + step.path("name").asText() + ",")) {
+          decide("operator", run, step, "Confirm");
+        }
+      } else if (step.path("paused").asBoolean()) {
         decide("operator", run, step, course == Course.WITHDRAWN ? "Skip" : "Retry");
       } else if (step.path("state").asText().equals("Waiting")) {
         answerApproval(run, step);
@@ -306,7 +343,10 @@ final class PlanSchedule {
     return plain.filter(failover -> !failover.text("status", "state").isEmpty()).isPresent();
   }
 
-  /** Creates the decision once, and returns whether the control plane has answered it. */
+  /**
+   * Creates the decision once, and returns whether the control plane has answered it. A run that
+   * needs a confirmation ignores other decisions, so they are made again after one.
+   */
   private boolean decide(String user, Stored run, JsonNode step, String action) {
     String name =
         String.join(
@@ -315,7 +355,10 @@ final class PlanSchedule {
             step.path("name").asText().replace('/', '.'),
             step.path("attempt").asText(),
             user,
-            action);
+            action,
+            run.at("status", "decisions").findValuesAsText("action").contains("Confirm")
+                ? "again"
+                : "first");
     Optional<Stored> decision = quorum.get(ResourceKind.RECOVERY_DECISION, HOME, name);
     if (decision.isEmpty()) {
       ObjectNode object = signed(ResourceKind.RECOVERY_DECISION, name, user);
@@ -351,7 +394,7 @@ final class PlanSchedule {
   private void createRun(String name, boolean emergency) {
     ObjectNode run = signed(ResourceKind.RECOVERY_RUN, name, "operator");
     if (course == Course.EXPIRED) {
-      run.withObject("/metadata/annotations").put(ApiGroups.PREFIX + "OPERATOR_TIMEOUT", "120");
+      run.withObject("/metadata/annotations").put(OPERATOR_TIMEOUT, "120");
     }
     run.putObject("spec")
         .put("plan", "shop")
@@ -393,9 +436,7 @@ final class PlanSchedule {
                 run.text("status", "state")
                     + " "
                     + run.text("status", "result")
-                    + (run.text("status", "failure").contains("snapshot")
-                        ? " in a snapshot"
-                        : "")));
+                    + cause(run.text("status", "failure"))));
     for (String site : List.of(World.EAST, World.WEST)) {
       end.add(
           layout.groups().stream().filter(group -> rules.runsAt(group, site)).count()
@@ -403,5 +444,12 @@ final class PlanSchedule {
               + site);
     }
     return String.join(", ", end);
+  }
+
+  private static String cause(String failure) {
+    if (failure.contains("no control plane attended")) {
+      return " after an outage";
+    }
+    return failure.contains("snapshot") ? " in a snapshot" : "";
   }
 }

@@ -12,8 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -48,6 +51,16 @@ class PlanRulesTest {
   @Tag("campaign")
   void no_interruption_changes_the_outcome(Course course) {
     interrupt(course, 1);
+  }
+
+  /** The Failover of the first stage expires in such an outage, unless it has locked its group. */
+  @Test
+  void a_long_outage_at_the_start_of_an_emergency_run_costs_no_group() {
+    expect(
+        IntStream.rangeClosed(1, 12)
+            .<Job>mapToObj(at ->
+                new Job.Planned(Course.EMERGENCY, at, Mode.ENDS_AFTER, Successor.LATE, "", false))
+            .toList());
   }
 
   static Stream<String> mutants() {
@@ -94,10 +107,29 @@ class PlanRulesTest {
   }
 
   /** A test gives up if its instance ends during a snapshot, so that production's writes resume. */
-  private static boolean isExpected(Course course, Outcome outcome) {
-    return outcome.results().containsKey(expected(course))
-        || (course == Course.TEST
-            && outcome.results().containsKey("Failed Partial in a snapshot, 3 at east, 0 at west"));
+  private static boolean isExpected(Job.Planned job, Outcome outcome) {
+    Set<String> results = outcome.results().keySet();
+    return results.contains(expected(job.course()))
+        || (job.course() == Course.TEST
+            && results.contains("Failed Partial in a snapshot, 3 at east, 0 at west"))
+        || (job.who() == Successor.LATE
+            && afterALongOutage(job.course()).stream().anyMatch(results::contains));
+  }
+
+  /** The other outcomes of the courses that depend on the time. */
+  private static List<String> afterALongOutage(Course course) {
+    return switch (course) {
+      // The link is back before the control plane.
+      case UNVERIFIABLE -> List.of(expected(Course.APPROVED));
+      // The holds expire before the commit.
+      case EXPIRED -> List.of(expected(Course.CANCELLED));
+      // A test ends where any other run asks for a confirmation.
+      case TEST ->
+          List.of(
+              "Failed Partial after an outage, 3 at east, 0 at west",
+              "Failed Unverified after an outage, 3 at east, 0 at west");
+      default -> List.of();
+    };
   }
 
   private static void interrupt(Course course, int oneOf) {
@@ -115,16 +147,20 @@ class PlanRulesTest {
         }
       }
     }
+    System.out.printf(
+        "%s: %d writes, %d interruptions%n", course, undisturbed.runTrace().size(), jobs.size());
+    expect(jobs);
+  }
+
+  private static void expect(List<Job> jobs) {
     List<String> wrong = new ArrayList<>();
     Workers.ALL.run(
         jobs.iterator(),
         (job, outcome) -> {
-          if (outcome.violation().isPresent() || !isExpected(course, outcome)) {
+          if (outcome.violation().isPresent() || !isExpected((Job.Planned) job, outcome)) {
             wrong.add("%s: %s %s".formatted(job.written(), outcome.violation(), outcome.results()));
           }
         });
-    System.out.printf(
-        "%s: %d writes, %d interruptions%n", course, undisturbed.runTrace().size(), jobs.size());
     assertThat(jobs).isNotEmpty();
     assertThat(wrong).isEmpty();
   }

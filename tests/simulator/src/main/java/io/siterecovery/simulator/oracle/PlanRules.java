@@ -175,8 +175,11 @@ public final class PlanRules {
             found.accept(rule, "%s, but %s does not run at %s".formatted(claim, group, site)));
   }
 
-  /** No run may refuse or delay a plain emergency Failover. */
-  public void checkSecond() {
+  /** No run may refuse or delay a plain emergency Failover, once a control plane can act on it. */
+  public void checkSecond(boolean controlPlaneWorks) {
+    if (!controlPlaneWorks) {
+      plainEmergencies.replaceAll((_, _) -> events.micros());
+    }
     plainEmergencies.forEach((name, since) -> {
       Stored failover = quorum.get(ResourceKind.FAILOVER, "dr-prod", name).orElseThrow();
       boolean waiting = failover.at("status", "operation", "closedEpoch").isMissingNode();

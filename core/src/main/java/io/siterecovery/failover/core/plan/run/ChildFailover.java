@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.plan.model.Hook;
 import io.siterecovery.failover.core.plan.model.Lists;
 import io.siterecovery.failover.core.plan.model.Run;
 import io.siterecovery.failover.core.plan.model.RunEffect;
+import io.siterecovery.failover.core.refusal.Reason;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.DataLossText;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What a run reads from one of its Failovers. */
 public record ChildFailover(CustomResourceFact fact) {
@@ -134,6 +136,12 @@ public record ChildFailover(CustomResourceFact fact) {
 
   boolean hasEnded() {
     return RequestPolicy.hasEnded(fact);
+  }
+
+  /** Whether it ended before it had locked its group, because it was not acted on in time. */
+  boolean hasExpired() {
+    String reason = fact.status().at("/operation/refusalReason").asText();
+    return Stream.of(Reason.STALE, Reason.TIMED_OUT).anyMatch(one -> one.value().equals(reason));
   }
 
   /** Whether all VMs run at the target, or would after a dry run. */

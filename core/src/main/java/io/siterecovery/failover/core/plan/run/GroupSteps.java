@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.plan.model.RunEffect;
 import io.siterecovery.failover.core.plan.model.RunObservation;
 import io.siterecovery.failover.core.plan.model.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.model.Steps;
+import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryRunStatus.Force;
@@ -87,9 +88,22 @@ final class GroupSteps implements StageSteps {
       draft.finish(step, StepState.SUCCEEDED, child.message());
     } else if (step.state() == StepState.ROLLING_BACK && hasReturned(step)) {
       draft.finish(step, StepState.ROLLED_BACK, child.message());
+    } else if (child.hasExpired() && isConfirmedSinceItBegan(step)) {
+      // Otherwise an emergency run would go on to its later stages without this group.
+      draft.fail(step, false, child.message());
+      draft.reset(step);
     } else {
       fail(step, child.message());
     }
+  }
+
+  /** A confirmation renews the request, so one that expired in an outage is made again, once. */
+  private boolean isConfirmedSinceItBegan(Step step) {
+    return draft.failure == null
+        && draft.decisions.stream()
+            .anyMatch(decision ->
+                decision.action() == Action.CONFIRM
+                    && decision.at().isAfter(Objects.requireNonNull(step.startedAt())));
   }
 
   private void fail(Step step, String why) {

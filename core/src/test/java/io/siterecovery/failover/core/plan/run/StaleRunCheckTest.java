@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.failover.core.plan.model.RunObservation.Source;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StaleRunCheckTest extends RunScene {
 
@@ -21,6 +23,24 @@ class StaleRunCheckTest extends RunScene {
 
     assertThat(progress()).isEqualTo("Recovering: Succeeded Running");
     assertThat(spec(WEB).path("force").asBoolean()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Stale", "TimedOut"})
+  void a_confirmation_repeats_a_failover_that_expired_in_the_outage_once(String reason) {
+    String expired = "{'state':'Failed','operation':{'refusalReason':'%s'}}".formatted(reason);
+    start("'type':'emergency'");
+    now = now.plusSeconds(310);
+    report(DB, expired);
+
+    answer("alice", DB, 1, Action.CONFIRM);
+
+    assertThat(progress()).isEqualTo("Recovering: Running Pending");
+    assertThat(child(DB)).endsWith("-2");
+
+    pass(1);
+    report(DB, expired);
+    assertThat(progress()).isEqualTo("Recovering: Failed Running");
   }
 
   @Test
