@@ -5,6 +5,9 @@ import static io.vertx.core.Future.await;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.capability.DeploymentServices;
+import io.siterecovery.failover.core.failover.FailoverState.Active;
+import io.siterecovery.failover.core.failover.FailoverState.Finished;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.Lag;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
@@ -30,19 +33,29 @@ final class CatchUp {
   private final ViewLag view;
   private final EventWriter kafka;
   private final StartProgress starts = new StartProgress();
+  private final Instant watchedSince;
 
   CatchUp(DeploymentServices services) {
     this.runtime = services.runtime();
+    this.watchedSince = runtime.now();
     this.view = services.view().lag();
     this.kafka = services.ports().writer();
+  }
+
+  /** When this instance took over the deployment. */
+  Instant watchedSince() {
+    return watchedSince;
   }
 
   Lag lag(Stored stored, FailoverMemory memory, Instant now) {
     Instant since = Objects.requireNonNullElse(memory.advancedAt, stored.fact().meta().createdAt());
     Instant from =
-        stored.state() instanceof StartingVms starting
-            ? starts.countsFrom(starting.accepted().target(), since)
-            : since;
+        switch (stored.state()) {
+          case StartingVms starting -> starts.countsFrom(starting.accepted().target(), since);
+          // Unless it is queued, its deadline is not stored, so a takeover cannot renew it.
+          case Pending _ -> since.isBefore(watchedSince) ? watchedSince : since;
+          case Active _, Finished _ -> since;
+        };
     return new Lag(
         view.isBehind(now), Duration.between(since, from).plus(view.lostSince(from, now)));
   }

@@ -262,9 +262,12 @@ public final class Failovers implements Capability {
       return awaitView(stored, pending, () -> Progress.waiting(BlockingReason.BEHIND), memory);
     }
     Preflight.Observed observed = observer.preflight(stored, now);
+    Pending renewed = Takeover.renewed(pending, catchUp.watchedSince());
     FailoverState next =
-        lag.evaluate(
-            pending, extended -> preflightRunner.evaluate(extended, stored, observed, memory));
+        renewed.equals(pending)
+            ? lag.evaluate(
+                pending, extended -> preflightRunner.evaluate(extended, stored, observed, memory))
+            : renewed;
     if (next instanceof Pending) {
       open.awaitHeartbeats(stored.request().name());
       if (stored.request().isReprotect()) {

@@ -4,6 +4,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
@@ -37,6 +38,13 @@ public final class Takeover {
     return isAbandoned(state, observed)
         ? Optional.empty()
         : Optional.of(renew(state, StepScope.of(state, observed))).filter(s -> !s.equals(state));
+  }
+
+  /** A queued request whose deadline is near, or has just passed, gets a new one. */
+  public static Pending renewed(Pending pending, Instant takenOverAt) {
+    return pending.queued() && !pending.wasAbandonedAt(takenOverAt)
+        ? pending.queuedAt(takenOverAt)
+        : pending;
   }
 
   /**
