@@ -120,6 +120,9 @@ final class PlanSchedule {
     RandomSource random = new RandomSource(SEED);
     trace = new RunTrace(events, traced);
     world = new World(layout, events, random.fork(), trace);
+    if (hasLongOutage) {
+      world.delayFacts();
+    }
     quorum = world.at(World.QUORUM);
     surroundings =
         new PlanSurroundings(

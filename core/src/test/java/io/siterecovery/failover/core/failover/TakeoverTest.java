@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
 import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
@@ -33,6 +34,16 @@ class TakeoverTest extends FailoverScene {
   void every_step_begins_again_with_all_its_time() {
     assertThat(secondsLeft(accepted(), PAST))
         .containsExactly(300L, 300L, 30L, 300L, 30L, 30L, 120L, 120L);
+  }
+
+  @Test
+  void a_queued_request_is_renewed_once_unless_it_was_abandoned() {
+    Pending renewed = Takeover.renewed(new Pending(NOW.minusSeconds(10), true), NOW);
+    assertThat(renewed).isEqualTo(new Pending(NOW.plusSeconds(300), true));
+    for (Pending kept :
+        List.of(renewed, new Pending(NOW.minusSeconds(31), true), new Pending(NOW))) {
+      assertThat(Takeover.renewed(kept, NOW)).isEqualTo(kept);
+    }
   }
 
   @Test
