@@ -46,10 +46,12 @@ final class RunObserver {
 
   private final DeploymentServices services;
   private final GroupViews views;
+  private final Instant watchedSince;
 
   RunObserver(DeploymentServices services) {
     this.services = services;
     this.views = services.views();
+    this.watchedSince = services.runtime().now();
   }
 
   Inventory inventory(Instant now) {
@@ -127,6 +129,7 @@ final class RunObserver {
       Instant now) {
     return new RunObservation(
         now,
+        watchedSince,
         name -> services.store(TypedKind.FAILOVER).cached(name).map(TypedResource::fact),
         name -> services.store(TypedKind.TEST_FAILOVER).cached(name).map(TypedResource::fact),
         jobs,

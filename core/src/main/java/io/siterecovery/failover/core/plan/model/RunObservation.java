@@ -14,6 +14,7 @@ import java.util.function.Function;
 /**
  * The facts that a decision about a started run may depend on.
  *
+ * @param watchedSince when this instance of the control plane took over the deployment
  * @param failovers the Failovers in {@code dr-<d>}, by name
  * @param tests the TestFailovers in {@code dr-<d>}, by name
  * @param jobs the Jobs of the hooks that are running, by {@code <namespace>/<name>}; no entry if
@@ -26,6 +27,7 @@ import java.util.function.Function;
  */
 public record RunObservation(
     Instant now,
+    Instant watchedSince,
     Function<String, Optional<CustomResourceFact>> failovers,
     Function<String, Optional<CustomResourceFact>> tests,
     Map<String, HookState> jobs,

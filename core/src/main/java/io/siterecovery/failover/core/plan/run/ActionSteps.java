@@ -78,11 +78,12 @@ final class ActionSteps {
   /** Copies the progress of the Jobs into their steps. */
   void observe() {
     for (Step step : running()) {
-      Instant timeout = startOf(step).plus(Hook.timeout(defined(step)));
+      Instant since = draft.timedFrom(step, observed);
+      Instant timeout = since.plus(Hook.timeout(defined(step)));
       switch (observed.jobs().get(step.child())) {
         case null -> {
           if (isUnwanted(step)
-              || draft.now.isAfter(startOf(step).plus(Hook.deadline(defined(step))).plus(TO_END))) {
+              || draft.now.isAfter(since.plus(Hook.deadline(defined(step))).plus(TO_END))) {
             unknown(step, run.siteOf(step.name()) + " does not respond");
           }
         }

@@ -7,7 +7,6 @@ import io.siterecovery.failover.core.plan.model.RunEffect;
 import io.siterecovery.failover.core.plan.model.RunObservation;
 import io.siterecovery.failover.core.plan.model.RunObservation.GroupState;
 import io.siterecovery.failover.core.plan.model.Steps;
-import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryRunStatus.Force;
@@ -100,10 +99,7 @@ final class GroupSteps implements StageSteps {
   /** A confirmation renews the request, so one that expired in an outage is made again, once. */
   private boolean isConfirmedSinceItBegan(Step step) {
     return draft.failure == null
-        && draft.decisions.stream()
-            .anyMatch(decision ->
-                decision.action() == Action.CONFIRM
-                    && decision.at().isAfter(Objects.requireNonNull(step.startedAt())));
+        && draft.confirmations().anyMatch(Objects.requireNonNull(step.startedAt())::isBefore);
   }
 
   private void fail(Step step, String why) {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
@@ -65,7 +64,7 @@ record ReachableStep(RunDraft draft, RunObservation observed) {
       draft.finish(step, StepState.SUCCEEDED, "clients reach all groups on " + draft.run.target());
     } else if (waiting.isEmpty()) {
       draft.skip(step, "it cannot be checked: " + unchecked);
-    } else if (draft.now.isAfter(Objects.requireNonNull(step.startedAt()).plus(TIMEOUT))) {
+    } else if (draft.now.isAfter(draft.timedFrom(step, observed).plus(TIMEOUT))) {
       draft.fail(
           step,
           false,

@@ -6,6 +6,7 @@ import io.siterecovery.failover.core.plan.model.RunObservation;
 import io.siterecovery.failover.core.plan.model.Steps;
 import io.siterecovery.model.GroupOutcome;
 import io.siterecovery.model.PlanOutcome;
+import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryPlanSpec;
 import io.siterecovery.model.RecoveryPlanSpec.Stage;
 import io.siterecovery.model.RecoveryRunStatus;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The next status of a run, while one decision builds it. It never outlives that decision. */
@@ -91,6 +93,23 @@ final class RunDraft {
     message = stored.message();
     summary = stored.summary();
     run.steps().forEach(step -> steps.put(step.name(), step));
+  }
+
+  /** When users have confirmed the run. */
+  Stream<Instant> confirmations() {
+    return decisions.stream().filter(one -> one.action() == Action.CONFIRM).map(Decision::at);
+  }
+
+  /**
+   * When the timeout of a step began. It begins again after a takeover and after a confirmation,
+   * because nothing may have acted on the step before.
+   */
+  Instant timedFrom(Step step, RunObservation observed) {
+    return Stream.concat(
+            Stream.of(Objects.requireNonNull(step.startedAt()), observed.watchedSince()),
+            confirmations())
+        .max(Instant::compareTo)
+        .orElseThrow();
   }
 
   RecoveryRunStatus status() {

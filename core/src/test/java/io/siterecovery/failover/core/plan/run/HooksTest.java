@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.plan.resolve.HookChecks;
 import io.siterecovery.failover.core.testfailover.ProbeState;
 import io.siterecovery.model.RecoveryDecisionSpec.Action;
 import io.siterecovery.model.RecoveryRunStatus;
+import io.siterecovery.model.RecoveryRunStatus.Step;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -141,6 +142,35 @@ class HooksTest extends RunScene {
     assertThat(progress()).isEqualTo("Recovering: Succeeded Running Held");
     pass(1);
     assertThat(progress()).isEqualTo("Waiting: Succeeded Unknown Held");
+  }
+
+  @Test
+  void a_new_instance_waits_for_the_site_of_a_hook_that_has_timed_out_in_the_outage() {
+    hookAfterData(",'timeoutSeconds':10");
+    recoverData();
+    now = now.plusSeconds(120);
+    watchedSince = now;
+    sitesRespond = false;
+
+    pass(70);
+    assertThat(progress()).isEqualTo("Recovering: Succeeded Running Held");
+    pass(1);
+    assertThat(progress()).isEqualTo("Waiting: Succeeded Unknown Held");
+  }
+
+  @Test
+  void a_confirmation_gives_a_hook_its_time_again() {
+    hookAfterData(",'timeoutSeconds':10");
+    recoverData();
+    now = now.plusSeconds(310);
+    watchedSince = now;
+    sitesRespond = false;
+    pass(120);
+
+    Step hook = run.steps().get(1);
+    answer("alice", hook.name(), hook.attempt(), Action.CONFIRM);
+
+    assertThat(progress()).isEqualTo("Recovering: Succeeded Running Held");
   }
 
   @Test

@@ -33,6 +33,19 @@ class ReachableStepTest extends RunScene {
   }
 
   @Test
+  void a_new_instance_gives_the_step_all_its_time() {
+    recover(Reason.NO_ENDPOINTS);
+    pass(240);
+    now = now.plusSeconds(120);
+    watchedSince = now;
+
+    pass(299);
+    assertThat(run.status().state()).isNull();
+    pass(2);
+    assertThat(run.status().state()).isEqualTo("Failed");
+  }
+
+  @Test
   void a_step_that_cannot_be_checked_is_skipped_at_once() {
     recover(Reason.NOT_CHECKED);
 

@@ -79,6 +79,7 @@ public abstract class RunScene {
   boolean approversVerified = true;
   Optional<String> requester = Optional.of("alice");
   protected Instant now = NOW;
+  Instant watchedSince = NOW;
   Source source = new Source.Reachable(NOW.minusSeconds(3600));
   final Map<String, CustomResourceFact> failovers = new HashMap<>();
   final Map<String, String> rejected = new HashMap<>();
@@ -152,6 +153,7 @@ public abstract class RunScene {
         policy(
             new RunObservation(
                 now,
+                watchedSince,
                 name -> Optional.ofNullable(failovers.get(name)),
                 name -> Optional.ofNullable(failovers.get(name)),
                 run.runningHooks().keySet().stream()
