@@ -84,6 +84,19 @@ class NamespaceRightsE2E {
             volumes: [{name: root, containerDisk: {image: demo}}]
       """;
 
+  private static final String NEIGHBOURS_VM =
+      """
+      apiVersion: kubevirt.io/v1
+      kind: VirtualMachine
+      metadata: {name: payroll, namespace: staging}
+      spec:
+        runStrategy: Halted
+        template:
+          spec:
+            domain: {devices: {}, memory: {guest: 128Mi}}
+            volumes: [{name: root, containerDisk: {image: demo}}]
+      """;
+
   private static final String QUOTA =
       """
       apiVersion: v1
@@ -111,7 +124,7 @@ class NamespaceRightsE2E {
   @Test
   void a_test_does_not_reveal_the_namespace_of_another_tenant() {
     protectTested();
-    assertThat(in.dr.run("get", "vm", "-n", "staging", "--as=sam").code()).isZero();
+    assertThat(in.dr.feed(NEIGHBOURS_VM, "create", "--as=sam", "-f", "-").code()).isZero();
     try {
       assertThat(test("theirs", ", testNamespace: staging").replace("staging", "nowhere"))
           .startsWith("Failed")
