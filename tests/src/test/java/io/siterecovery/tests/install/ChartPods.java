@@ -51,6 +51,8 @@ final class ChartPods implements AutoCloseable {
   /** A deadline for failures only, so it suits the slowest machine. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+  private static final int MAX_STARTS = 3;
+
   private static final AtomicInteger ADDRESSES = new AtomicInteger(1);
 
   /** On loopback, and another one for each run of the tests. */
@@ -160,9 +162,7 @@ final class ChartPods implements AutoCloseable {
       return;
     }
     for (int i = 0; i < replicas; i++) {
-      Running next = start(key(deployment), template, "");
-      all.add(next);
-      awaitReady(next);
+      Running next = startUntilReady(key(deployment), template);
       services.add(next.pod);
       report(
           next.pod,
@@ -175,6 +175,20 @@ final class ChartPods implements AutoCloseable {
     }
     stop(key(deployment), replicas);
     reportReady(client, deployment);
+  }
+
+  /** A kubelet restarts a container that ends, for example because its first call timed out. */
+  private Running startUntilReady(String key, PodTemplateSpec template) throws Exception {
+    for (int starts = 0; starts < MAX_STARTS; starts++) {
+      Running next = start(key, template, "");
+      running(key).add(next);
+      if (becomesReady(next)) {
+        return next;
+      }
+      running(key).remove(next);
+      client.resource(next.pod).withGracePeriod(0).delete();
+    }
+    throw new IOException("its container has ended %d times".formatted(MAX_STARTS));
   }
 
   /** Kills the pod of a Deployment. Its replacement starts with {@link #resume}. */
@@ -396,19 +410,19 @@ final class ChartPods implements AutoCloseable {
         StandardCharsets.UTF_8);
   }
 
-  private void awaitReady(Running one) {
+  private boolean becomesReady(Running one) {
     Container container = one.pod.getSpec().getContainers().getFirst();
     Probe readiness =
         container.getReadinessProbe() != null
             ? container.getReadinessProbe()
             : container.getStartupProbe();
     if (readiness == null) {
-      return;
+      return true;
     }
     await()
         .atMost(TIMEOUT)
-        .failFast("it has ended", () -> !one.process.isAlive())
-        .until(() -> services.probe(one.pod, readiness.getHttpGet()));
+        .until(() -> !one.process.isAlive() || services.probe(one.pod, readiness.getHttpGet()));
+    return one.process.isAlive();
   }
 
   private static String key(HasMetadata object) {
