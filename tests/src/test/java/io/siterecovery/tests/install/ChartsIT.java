@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.common.OnboardingTls;
 import io.siterecovery.sandbox.kubernetes.KubernetesApiServer;
@@ -15,9 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -237,21 +237,21 @@ class ChartsIT {
   @Test
   void only_listed_namespaces_reach_the_ports_that_prometheus_scrapes() throws Exception {
     String values = "monitoring.objects=Always,networkPolicy.metricsNamespaces={own}";
-    Map<String, JsonNode> objects = new HashMap<>();
+    ObjectNode objects = JsonNodeFactory.instance.objectNode();
     for (JsonNode one : parsed(rendered("site-recovery", "--set", values))) {
-      objects.put(one.path("kind").asText() + " " + one.at("/metadata/name").asText(), one);
+      objects.set(one.path("kind").asText() + " " + one.at("/metadata/name").asText(), one);
     }
     for (String component : List.of("control-plane", "tenant-manager")) {
-      JsonNode scraped = objects.get("ServiceMonitor " + component).at("/spec/endpoints/0/port");
+      JsonNode scraped = objects.path("ServiceMonitor " + component).at("/spec/endpoints/0/port");
       List<JsonNode> ports =
           objects
-              .get("Deployment " + component)
+              .path("Deployment " + component)
               .at("/spec/template/spec/containers/0/ports")
               .valueStream()
               .filter(port -> port.path("name").equals(scraped))
               .map(port -> port.path("containerPort"))
               .toList();
-      assertThat(objects.get("NetworkPolicy " + component).at("/spec/ingress"))
+      assertThat(objects.path("NetworkPolicy " + component).at("/spec/ingress"))
           .as(component)
           .filteredOn(rule -> rule.findValues("port").containsAll(ports))
           .singleElement()
