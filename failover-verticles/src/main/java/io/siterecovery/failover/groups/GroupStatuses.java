@@ -176,7 +176,7 @@ final class GroupStatuses {
       return Optional.ofNullable(latest).map(DueStatus::due);
     }
     if (views.lag().isBrieflyBehind(now) && now.isBefore(latest.since().plus(CATCH_UP_TIMEOUT))) {
-      return postpone(group, latest, now.plus(ALL_GROUPS_DELAY));
+      return postpone(group, latest, now.plus(HEARTBEAT_DELAY));
     }
     boolean moves = views.isInOperation(group);
     Optional<Instant> listed =
