@@ -88,14 +88,25 @@ class GroupStatusesTest {
 
   /** Each heartbeat arrives 2.5 s old, so the view is behind for the second half of each second. */
   @Test
+  void the_attempts_do_not_keep_step_with_a_view_that_is_behind_half_of_the_time() {
+    enqueueWhileHeartbeatsArriveOld(2500);
+    assertThat(composed).first().isEqualTo(START.plusMillis(1_400));
+  }
+
+  @Test
   void a_view_that_is_behind_at_every_attempt_delays_it_by_ten_seconds() {
+    enqueueWhileHeartbeatsArriveOld(3500);
+    assertThat(composed).first().isEqualTo(START.plusMillis(10_500));
+  }
+
+  private void enqueueWhileHeartbeatsArriveOld(int millis) {
     listed("east", true);
     listed("west", true);
     view.lag().start(START);
 
     for (int second = 0; second < 30; second++) {
       Instant now = START.plusSeconds(second);
-      RoutedBeat heartbeat = new RoutedBeat(second, now.minusMillis(2500), "run", 1, true, null);
+      RoutedBeat heartbeat = new RoutedBeat(second, now.minusMillis(millis), "run", 1, true, null);
       view.lag().onHeartbeats(new RoutedBeats("west", "id", Map.of("node", heartbeat)), now);
       time.pass(Duration.ofMillis(600));
       if (second == 0) {
@@ -103,8 +114,6 @@ class GroupStatusesTest {
       }
       time.pass(Duration.ofMillis(400));
     }
-
-    assertThat(composed).first().isEqualTo(START.plusMillis(10_700));
   }
 
   /** The group never gets a GroupOwnership in this test, so work on it never ends. */
