@@ -1899,6 +1899,10 @@ components:
         drbdVersion:
           type: "string"
           description: "Version of the node's DRBD kernel module; absent if unknown"
+        observedAt:
+          type: "string"
+          format: "date-time"
+          description: "When the agent made the heartbeat, by the node's clock; absent in older records"
     io.siterecovery.operation.step-taken.v1:
       title: "io.siterecovery.operation.step-taken.v1"
       type: "object"

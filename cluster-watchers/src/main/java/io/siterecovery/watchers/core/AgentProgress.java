@@ -49,7 +49,8 @@ public final class AgentProgress {
             acknowledged != null && acknowledged < offset ? acknowledged : null,
             heartbeat.stream(),
             heartbeat.actions(),
-            heartbeat.versions().get("drbd-kernel"));
+            heartbeat.versions().get("drbd-kernel"),
+            heartbeat.observedAt());
     changed =
         lastHeartbeat == null
             || lastHeartbeat.complete() != routed.complete()

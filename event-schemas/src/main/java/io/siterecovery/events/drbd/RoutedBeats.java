@@ -25,6 +25,8 @@ public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat>
    * @param stream as in the original heartbeat
    * @param actions as in the original heartbeat
    * @param drbdVersion of the node's kernel module; absent if unknown
+   * @param observedAt when the agent made the heartbeat, by the node's clock; absent in older
+   *     records
    */
   public record RoutedBeat(
       long offset,
@@ -35,7 +37,46 @@ public record RoutedBeats(String cluster, String siteId, Map<String, RoutedBeat>
       @Nullable Long acknowledgedOffset,
       @Nullable String stream,
       @Nullable Word<ActionSupport> actions,
-      @Nullable String drbdVersion) {
+      @Nullable String drbdVersion,
+      @Nullable Instant observedAt) {
+
+    public RoutedBeat(
+        long offset,
+        Instant appendedAt,
+        String incarnation,
+        long sequence,
+        boolean complete,
+        @Nullable Long acknowledgedOffset,
+        @Nullable String stream,
+        @Nullable Word<ActionSupport> actions,
+        @Nullable String drbdVersion) {
+      this(
+          offset,
+          appendedAt,
+          incarnation,
+          sequence,
+          complete,
+          acknowledgedOffset,
+          stream,
+          actions,
+          drbdVersion,
+          null);
+    }
+
+    /** The same heartbeat with its append time by another clock. */
+    public RoutedBeat at(Instant time) {
+      return new RoutedBeat(
+          offset,
+          time,
+          incarnation,
+          sequence,
+          complete,
+          acknowledgedOffset,
+          stream,
+          actions,
+          drbdVersion,
+          observedAt);
+    }
 
     public RoutedBeat(
         long offset,

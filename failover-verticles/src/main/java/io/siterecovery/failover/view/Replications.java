@@ -265,7 +265,7 @@ final class Replications {
 
   private Heartbeat heartbeat(String cluster, String node) {
     return view.heartbeat(cluster, node)
-        .map(Replications::toHeartbeat)
+        .map(last -> toHeartbeat(last).withClockBehind(view.clockBehind(cluster, node)))
         .<Heartbeat>map(last -> last.withReloadingSince(view.reloadingSince(cluster, node)))
         .orElse(new Heartbeat.Missing());
   }

@@ -272,7 +272,7 @@ public record LossEstimate(
             .orElse("no disk");
     String age =
         switch (report.heartbeat()) {
-          case Heartbeat.Received(_, var at, _, _, _) ->
+          case Heartbeat.Received(_, var at, _, _, _, _) ->
               Math.max(0, Duration.between(at, now).toSeconds()) + " s ago";
           case Heartbeat.Missing _ -> "not reporting";
         };

@@ -262,7 +262,7 @@ public record SiteLink(
   private static Stream<Instant> timeOf(NodeReport report, Peer peer, boolean isCurrent) {
     return isCurrent
         ? Stream.of(lastReported(report))
-        : Optional.ofNullable(peer.lastInSyncAt()).map(at -> at.minus(clockAhead(report))).stream();
+        : Optional.ofNullable(peer.lastInSyncAt()).map(report::fromNodeClock).stream();
   }
 
   /** A VM can start from the replica that has the least data, so that one counts. */
@@ -313,18 +313,7 @@ public record SiteLink(
             && heartbeat.complete()
             && heartbeat.incarnation().equals(report.state().incarnation())
         ? heartbeat.appendedAt()
-        : observedAt(report);
-  }
-
-  private static Instant observedAt(NodeReport report) {
-    return report.state().observedAt().minus(clockAhead(report));
-  }
-
-  /** A lower bound of how far the node's clock is ahead of Kafka's. A slow clock errs safely. */
-  private static Duration clockAhead(NodeReport report) {
-    Instant appended = report.reportedAt();
-    Instant observed = report.state().observedAt();
-    return observed.isAfter(appended) ? Duration.between(appended, observed) : Duration.ZERO;
+        : report.fromNodeClock(report.state().observedAt());
   }
 
   /**

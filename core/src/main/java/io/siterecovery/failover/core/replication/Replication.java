@@ -11,6 +11,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.LinkProblem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -171,6 +172,22 @@ public record Replication(
           .isPresent();
     }
 
+    /** Converts a time in this report from the node's clock to the control plane's. */
+    public Instant fromNodeClock(Instant time) {
+      // The node's clock may have been set since the report, which was made before it was appended.
+      Duration atMost = Duration.between(state.observedAt(), reportedAt);
+      return time.plus(atMost.compareTo(clockBehind()) < 0 ? atMost : clockBehind());
+    }
+
+    /** What the node's clock shows at a time of the control plane. */
+    public Instant toNodeClock(Instant time) {
+      return time.minus(clockBehind());
+    }
+
+    private Duration clockBehind() {
+      return heartbeat instanceof Heartbeat.Received last ? last.clockBehind() : Duration.ZERO;
+    }
+
     public boolean hasDisk() {
       return state.volumes().stream().anyMatch(v -> !v.disk().is(DISKLESS));
     }
@@ -220,21 +237,38 @@ public record Replication(
      * @param complete the agent has read everything that DRBD reports in this run of its stream
      * @param moduleLoaded DRBD's module is loaded in the node's kernel
      * @param reloadingSince if it is not complete: when it last was, as far as is known
+     * @param clockBehind how far the node's clock is behind the control plane's; negative if it is
+     *     ahead
      */
     record Received(
         String incarnation,
         Instant appendedAt,
         boolean complete,
         boolean moduleLoaded,
-        Optional<Instant> reloadingSince)
+        Optional<Instant> reloadingSince,
+        Duration clockBehind)
         implements Heartbeat {
+
+      public Received(
+          String incarnation,
+          Instant appendedAt,
+          boolean complete,
+          boolean moduleLoaded,
+          Optional<Instant> reloadingSince) {
+        this(incarnation, appendedAt, complete, moduleLoaded, reloadingSince, Duration.ZERO);
+      }
+
+      public Received withClockBehind(Duration behind) {
+        return new Received(
+            incarnation, appendedAt, complete, moduleLoaded, reloadingSince, behind);
+      }
 
       public Received(String incarnation, Instant appendedAt, boolean complete) {
         this(incarnation, appendedAt, complete, true, Optional.empty());
       }
 
       public Received withReloadingSince(Optional<Instant> since) {
-        return new Received(incarnation, appendedAt, complete, moduleLoaded, since);
+        return new Received(incarnation, appendedAt, complete, moduleLoaded, since, clockBehind);
       }
     }
   }

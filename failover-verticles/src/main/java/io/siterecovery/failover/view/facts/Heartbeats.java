@@ -1,6 +1,7 @@
 package io.siterecovery.failover.view.facts;
 
 import io.siterecovery.events.drbd.RoutedBeats;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,6 +13,7 @@ final class Heartbeats {
   private final Map<String, RoutedBeats> heartbeats = new HashMap<>();
   private final Map<String, Long> acknowledgedOffset = new HashMap<>();
   private final Map<String, Instant> lastComplete = new HashMap<>();
+  private final Map<String, NodeClock> clocks = new HashMap<>();
 
   /** Whether these heartbeats are of other nodes than the last ones of their cluster. */
   boolean hasOtherNodes(RoutedBeats latest) {
@@ -32,6 +34,7 @@ final class Heartbeats {
       Long acknowledged = entry.getValue().acknowledgedOffset();
       String key = latest.cluster() + "/" + entry.getKey();
       RoutedBeats.RoutedBeat last = before == null ? null : before.beats().get(entry.getKey());
+      clocks.computeIfAbsent(key, _ -> new NodeClock()).observe(entry.getValue());
       if (entry.getValue().complete()) {
         lastComplete.remove(key);
       } else if (last != null && last.complete()) {
@@ -60,5 +63,11 @@ final class Heartbeats {
 
   long acknowledgedOffset(String cluster, String node) {
     return acknowledgedOffset.getOrDefault(cluster + "/" + node, -1L);
+  }
+
+  /** How far a node's clock is behind Kafka's. */
+  Duration clockBehind(String cluster, String node) {
+    NodeClock clock = clocks.get(cluster + "/" + node);
+    return clock == null ? Duration.ZERO : clock.behind();
   }
 }

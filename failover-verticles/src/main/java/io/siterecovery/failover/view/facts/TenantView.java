@@ -19,6 +19,7 @@ import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.status.Outage;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import io.siterecovery.model.ResourceKind;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -498,6 +499,11 @@ public final class TenantView {
 
   public Optional<Instant> reloadingSince(String cluster, String node) {
     return heartbeats.reloadingSince(cluster, node);
+  }
+
+  /** How far a node's clock is behind the control plane's. */
+  public Duration clockBehind(String cluster, String node) {
+    return heartbeats.clockBehind(cluster, node);
   }
 
   public Optional<RoutedBeats> heartbeats(String cluster) {

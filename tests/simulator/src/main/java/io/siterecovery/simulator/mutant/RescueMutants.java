@@ -131,13 +131,13 @@ final class RescueMutants {
 
   private static NodeReport reportedNow(NodeReport r) {
     boolean silent =
-        !(r.heartbeat() instanceof Heartbeat.Received(_, _, _, var loaded, _)) || loaded;
+        !(r.heartbeat() instanceof Heartbeat.Received(_, _, _, var loaded, _, _)) || loaded;
     return silent ? heard(r) : r;
   }
 
   private static NodeReport withModule(NodeReport r) {
     boolean unloaded =
-        r.heartbeat() instanceof Heartbeat.Received(_, _, _, var loaded, _) && !loaded;
+        r.heartbeat() instanceof Heartbeat.Received(_, _, _, var loaded, _, _) && !loaded;
     return unloaded ? heard(r) : r;
   }
 
