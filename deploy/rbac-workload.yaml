@@ -100,7 +100,7 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [csinodes]
     verbs: [list]
-  # patch: removes DRBD's taints from target nodes (taintPolicy: Remove).
+  # patch: removes DRBD's taints from target nodes (taintPolicy: Remove), and releases disks from the start-up taint.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch, patch]

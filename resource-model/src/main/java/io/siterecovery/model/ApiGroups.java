@@ -73,6 +73,9 @@ public final class ApiGroups {
    */
   public static final String DRBD_RELEASE = PREFIX + "drbd-release";
 
+  /** On a Node: the DRBD resources that are Primary there, or were and keep its start-up taint. */
+  public static final String DRBD_PRIMARIES = PREFIX + "drbd-primaries";
+
   /** On a copy, or an object made from an alias: uid of the original. */
   public static final String COPY_OF = PREFIX + "copy-of";
 

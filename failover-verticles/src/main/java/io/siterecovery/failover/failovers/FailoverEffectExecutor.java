@@ -66,7 +66,7 @@ final class FailoverEffectExecutor {
       case Effect.InspectSource _ ->
           stopped && memory.inspection != null && memory.inspection.leftovers().isEmpty();
       case Effect.RemoveTaints _ -> memory.affectedGroups != null;
-      case Effect.RequestDrbdActions _ -> false;
+      case Effect.RequestDrbdActions _, Effect.ReleaseDisks _ -> false;
       case Effect.WriteOwnership _, Effect.ReadTopicEnds _, Effect.SetDesiredState _ -> true;
     };
   }
@@ -146,6 +146,7 @@ final class FailoverEffectExecutor {
               .onSuccess(found -> memory.inspection = found);
       case Effect.SetDesiredState(var cluster, var running) ->
           setDesiredState(group, observed, cluster, running, memory);
+      case Effect.ReleaseDisks release -> taintRemoval.release(group, release);
       case Effect.RemoveTaints _, Effect.RequestDrbdActions _ ->
           throw new IllegalStateException("effect requires a Failover: " + effect);
     };

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.failovers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.NodeFact;
@@ -25,8 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads and removes DRBD's taints on a site's nodes, and finds the groups with VMs on these nodes.
@@ -113,6 +117,43 @@ public final class NodeTaints {
         .patch(ResourceKind.NODE, "", node.name(), patch)
         .onSuccess(_ -> removeFromView(site, node.name(), keys))
         .mapEmpty();
+  }
+
+  /**
+   * Adds those of the resources for which the node's agent keeps the start-up taint to the
+   * annotation that releases them. The agent removes it once it has read it.
+   *
+   * @return the resources that were added
+   */
+  public Future<Set<String>> release(ClusterId site, String node, Set<String> resources) {
+    KubernetesApi cluster = ports.cluster(site.name());
+    return cluster
+        .get(ResourceKind.NODE, "", node)
+        .compose(found -> {
+          JsonNode read = found.map(NodeTaints::tree).orElse(MissingNode.getInstance());
+          Set<String> released = listed(read, ApiGroups.DRBD_RELEASE);
+          Set<String> added = listed(read, ApiGroups.DRBD_PRIMARIES);
+          added.retainAll(resources);
+          added.removeAll(released);
+          if (added.isEmpty() || released.contains(read.at("/status/nodeInfo/bootID").asText())) {
+            return Future.succeededFuture(Set.of());
+          }
+          released.addAll(added);
+          JsonPatch patch =
+              JsonPatch.create()
+                  .testVersion(read.at("/metadata/resourceVersion").asText())
+                  .add(
+                      "/metadata/annotations/" + JsonPatch.escape(ApiGroups.DRBD_RELEASE),
+                      String.join(",", released));
+          return cluster.patch(ResourceKind.NODE, "", node, patch).map(_ -> added);
+        });
+  }
+
+  private static Set<String> listed(JsonNode node, String annotation) {
+    return Stream.of(node.at("/metadata/annotations").path(annotation).asText().split(",", -1))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private void removeFromView(ClusterId site, String node, Set<String> keys) {

@@ -3,6 +3,7 @@ package io.siterecovery.failover.failovers;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.failover.adapter.OwnershipStore;
+import io.siterecovery.failover.core.failover.Effect;
 import io.siterecovery.failover.core.failover.Effect.RemoveTaints;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -14,6 +15,7 @@ import io.siterecovery.failover.core.taint.Taints.Check;
 import io.siterecovery.failover.failovers.NodeTaints.Own;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +111,19 @@ final class TaintRemoval {
       }
     }
     return new Removal(asked, removed);
+  }
+
+  Future<?> release(GroupId group, Effect.ReleaseDisks effect) {
+    return nodes
+        .release(effect.cluster(), effect.node(), effect.resources())
+        .onSuccess(released ->
+            released.forEach(resource ->
+                LOG.atInfo()
+                    .addKeyValue("tenant", runtime.tenant())
+                    .addKeyValue("group", group)
+                    .addKeyValue("node", effect.node())
+                    .addKeyValue("resource", resource)
+                    .log("disk released from the start-up taint")));
   }
 
   private static Set<String> names(List<NodeTaint> taints) {

@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.group.model.SnapshotObservation.Snapshot;
 import io.siterecovery.failover.core.group.model.SnapshotObservation.State;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.snapshot.RestorePoints;
@@ -42,7 +43,10 @@ final class SnapshotInventories {
 
   /** What a reading depends on. A node that is replaced leaves its peers' configuration. */
   private record Occasion(
-      List<GroupVolume> disks, Set<String> objects, Set<String> peers, Set<String> readyNodes) {}
+      List<GroupVolume> disks,
+      Set<String> objects,
+      Set<String> peers,
+      Map<String, NodeState> nodes) {}
 
   private record Reading(Occasion occasion, Instant next) {}
 
@@ -102,7 +106,8 @@ final class SnapshotInventories {
     return replication.reports().stream()
         .filter(Replication.NodeReport::hasDisk)
         .map(Replication.NodeReport::node)
-        .allMatch(node -> replication.ready().contains(node) == linstor.online().contains(node));
+        .allMatch(node ->
+            (replication.nodes().get(node) == NodeState.READY) == linstor.online().contains(node));
   }
 
   private static Occasion occasion(GroupObservation observed) {
@@ -120,7 +125,7 @@ final class SnapshotInventories {
                     .map(Peer::name)
                     .map(peer -> report.state().resource() + "/" + peer))
             .collect(Collectors.toSet()),
-        observed.replication().ready());
+        observed.replication().nodes());
   }
 
   private SnapshotInventory inventory(GroupObservation observed, Occasion occasion) {

@@ -1,6 +1,5 @@
 package io.siterecovery.failover.view;
 
-import io.siterecovery.common.OutOfService;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
@@ -21,6 +20,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
@@ -33,13 +33,13 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -79,8 +79,7 @@ final class Replications {
     Replication replication =
         new Replication(volumes, all, removed(sites, all), unreportedPeers(sites, all));
     return replication
-        .withOutOfService(nodes(sites, replication, Replications::isOutOfService))
-        .withReady(nodes(sites, replication, NodeFact::ready))
+        .withNodes(nodes(sites, replication))
         .withSignsOfLife(signsOfLife(sites, replication))
         .withOmitted(from.map(active -> omitted(active, sites, ownership)).orElse(List.of()));
   }
@@ -137,12 +136,8 @@ final class Replications {
    */
   private boolean isGivenUp(NodeReport report) {
     return node(new Host(report.cluster(), report.node(), report.heartbeat()))
-        .map(Replications::isOutOfService)
+        .map(node -> NodeState.of(node) == NodeState.OUT_OF_SERVICE)
         .orElseGet(() -> !view.list(report.cluster().name(), ResourceKind.NODE, "").isEmpty());
-  }
-
-  private static boolean isOutOfService(NodeFact node) {
-    return !node.ready() && node.taintKeys().contains(OutOfService.TAINT);
   }
 
   private static boolean hasOutlived(NodeReport survivor, Heartbeat other) {
@@ -169,14 +164,28 @@ final class Replications {
   }
 
   /** The last view of an unreachable site proves nothing: the node may have changed since. */
-  private Set<String> nodes(List<Site> sites, Replication replication, Predicate<NodeFact> test) {
-    List<ClusterId> known = sites.stream().filter(Site::known).map(Site::cluster).toList();
-    return replication
-        .hosts()
-        .filter(host -> known.contains(host.cluster()))
-        .filter(host -> node(host).filter(test).isPresent())
-        .map(Host::node)
-        .collect(Collectors.toSet());
+  private Map<String, NodeState> nodes(List<Site> sites, Replication replication) {
+    Map<String, NodeState> states = new HashMap<>();
+    for (Site site : sites) {
+      String cluster = site.cluster().name();
+      if (site.known() && !view.list(cluster, ResourceKind.NODE, "").isEmpty()) {
+        Stream.concat(
+                replication
+                    .hosts()
+                    .filter(host -> host.cluster().equals(site.cluster()))
+                    .map(Host::node),
+                site.members().stream().flatMap(member -> member.hosts().stream()))
+            .filter(node -> !node.isEmpty())
+            .distinct()
+            .forEach(node ->
+                states.put(
+                    node,
+                    view.get(NodeFact.class, cluster, ResourceKind.NODE, "", node)
+                        .map(NodeState::of)
+                        .orElse(NodeState.NOT_READY)));
+      }
+    }
+    return states;
   }
 
   private Optional<NodeFact> node(Host host) {

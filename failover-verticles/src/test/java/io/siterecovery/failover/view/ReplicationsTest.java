@@ -32,6 +32,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.view.facts.TenantView;
@@ -68,14 +69,14 @@ class ReplicationsTest {
         SOURCE,
         "n1",
         new NodeFact(META, false, false, List.of("node.kubernetes.io/unreachable:NoExecute")));
-    assertThat(replication().outOfService()).isEmpty();
+    assertThat(replication().nodes()).containsEntry("n1", NodeState.NOT_READY);
     node(SOURCE, "n1", new NodeFact(META, true, false, taint));
-    assertThat(replication().outOfService()).isEmpty();
+    assertThat(replication().nodes()).containsEntry("n1", NodeState.READY);
 
     node(SOURCE, "n1", new NodeFact(META, false, false, taint));
-    assertThat(replication().outOfService()).containsExactly("n1");
-    assertThat(replication().of(Set.of("vm")).without(Set.of("other")).outOfService())
-        .containsExactly("n1");
+    assertThat(replication().nodes()).containsEntry("n1", NodeState.OUT_OF_SERVICE);
+    assertThat(replication().of(Set.of("vm")).without(Set.of("other")).nodes())
+        .containsEntry("n1", NodeState.OUT_OF_SERVICE);
 
     Site unreachable =
         new Site(
@@ -86,7 +87,7 @@ class ReplicationsTest {
             site(SOURCE).members(),
             Optional.empty(),
             Optional.empty());
-    assertThat(replication(unreachable).outOfService()).isEmpty();
+    assertThat(replication(unreachable).nodes()).doesNotContainKey("n1");
   }
 
   @Test
@@ -156,7 +157,7 @@ class ReplicationsTest {
     beat(SOURCE, "site1", "n1", NOW.minusSeconds(11));
     beat(TARGET, "site2", "n2", NOW);
     emit(ConnectionState.STAND_ALONE);
-    assertThat(replication().isConnectedTo("n1", NOW)).isFalse();
+    assertThat(replication().verdicts(NOW).of("n1").isAlive()).isFalse();
     DrbdResourceState own = state("n2", "n1");
     DrbdResourceState other =
         new DrbdResourceState(
@@ -177,8 +178,8 @@ class ReplicationsTest {
         "n2",
         "pvc-other",
         new RoutedDrbdState(TARGET.name(), "site2", 2, NOW, other));
-    assertThat(replication().isConnectedTo("n1", NOW)).isTrue();
-    assertThat(replication().isConnectedTo("n1", NOW.plusSeconds(11)))
+    assertThat(replication().verdicts(NOW).of("n1").isAlive()).isTrue();
+    assertThat(replication().verdicts(NOW.plusSeconds(11)).of("n1").isAlive())
         .as("the peer is silent too")
         .isFalse();
   }

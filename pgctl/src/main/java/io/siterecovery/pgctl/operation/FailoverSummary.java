@@ -194,14 +194,17 @@ public final class FailoverSummary {
                   DataLossText.sentence(status)));
       printMismatches(terminal, group.namespace(), status);
     }
-    terminal.println(
-        "  Retry:    "
-            + onGroup(
-                "failover "
-                    + group.name()
-                    + " --to "
-                    + request.target()
-                    + (request.emergency() ? " --emergency" : "")));
+    // A command in the result fits the state of the sites, in which a retry cannot succeed.
+    if (!plain(status).contains("run: pgctl ")) {
+      terminal.println(
+          "  Retry:    "
+              + onGroup(
+                  "failover "
+                      + group.name()
+                      + " --to "
+                      + request.target()
+                      + (request.emergency() ? " --emergency" : "")));
+    }
     terminal.println("  Details:  pgctl explain " + Outcome.reason(status));
     return outcome.code();
   }

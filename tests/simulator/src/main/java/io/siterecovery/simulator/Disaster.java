@@ -6,11 +6,15 @@ import io.siterecovery.simulator.control.Network;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Layout;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
+import io.siterecovery.simulator.world.Objects;
 import io.siterecovery.simulator.world.Quirk;
+import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +34,11 @@ final class Disaster extends ScheduledActions {
   /** The hosts of a site boot within this time after its API server. */
   static final int RETURN_SECONDS = 15;
 
+  /** The Failover that the loss interrupts. */
+  static final String MIDWAY = "midway";
+
+  private static final int MIDWAY_SECONDS = 60;
+
   private final Set<FaultKind> wanted;
   private final Network network;
   private final String lost;
@@ -38,7 +47,8 @@ final class Disaster extends ScheduledActions {
   /** Whether only one host fails, while the site's API server stays up. */
   private final boolean oneHost;
 
-  private final long at;
+  private long at;
+  private boolean hasStruck;
   private final BiConsumer<Group, List<String>> edited;
   private boolean over;
   private final List<String> wounded = new ArrayList<>();
@@ -60,9 +70,9 @@ final class Disaster extends ScheduledActions {
     this.wanted = wanted;
     this.network = network;
     this.edited = edited;
-    this.lost = home();
-    this.left = other(lost);
     this.oneHost = wanted.contains(FaultKind.HALF);
+    this.lost = wanted.contains(FaultKind.MIDWAY) && !oneHost ? other(home()) : home();
+    this.left = other(lost);
     this.at = random.between(SOUND * EventQueue.SECOND, until);
   }
 
@@ -130,9 +140,57 @@ final class Disaster extends ScheduledActions {
     events.after(
         at,
         () -> {
-          strike();
-          struck.run();
+          if (wanted.contains(FaultKind.MIDWAY)) {
+            strikeMidway(struck);
+          } else {
+            strike(world.layout().nodes(lost), struck);
+          }
         });
+  }
+
+  boolean hasStruck() {
+    return hasStruck;
+  }
+
+  private void strikeMidway(Runnable struck) {
+    Group group = anyGroup();
+    String namespace = "dr-" + group.deployment();
+    String target = other(home());
+    ObjectNode request =
+        oneHost && random.chance(0.5)
+            ? Objects.emergency(namespace, MIDWAY, group, target, false)
+            : Objects.failover(namespace, MIDWAY, group, target, false);
+    ApiServer quorum = world.at(World.QUORUM);
+    Runnable strike =
+        () -> {
+          if (!hasStruck) {
+            List<String> used =
+                group.machines().stream()
+                    .flatMap(world::guests)
+                    .filter(guest -> guest.site().equals(lost))
+                    .map(Guest::node)
+                    .toList();
+            at = events.micros();
+            strike(oneHost && !used.isEmpty() ? used : world.layout().nodes(lost), struck);
+          }
+        };
+    quorum.listen(change -> {
+      Stored now = change.now();
+      boolean isDue =
+          now != null
+              && !hasStruck
+              && now.key().name().equals(MIDWAY)
+              && now.text("status", "step").equals(oneHost ? "StoppingVMs" : "StartingVMs");
+      if (isDue) {
+        events.after(random.between(0, 500) * EventQueue.MILLI, strike);
+      }
+    });
+    act(
+        "user",
+        () -> "requests " + MIDWAY + " for " + group + " to " + target,
+        () -> quorum.create(USER, ResourceKind.FAILOVER, request));
+    // The request may be refused.
+    events.after(MIDWAY_SECONDS * EventQueue.SECOND, strike);
   }
 
   /** The lost site returns. */
@@ -175,8 +233,9 @@ final class Disaster extends ScheduledActions {
     events.after(EventQueue.SECOND, () -> world.hosts().cable(host, !over, !over));
   }
 
-  private void strike() {
-    List<String> hosts = world.layout().nodes(lost);
+  private void strike(List<String> candidates, Runnable struck) {
+    hasStruck = true;
+    List<String> hosts = candidates;
     if (oneHost) {
       hosts = List.of(random.of(hosts));
     } else {
@@ -193,6 +252,7 @@ final class Disaster extends ScheduledActions {
     if (wanted.contains(FaultKind.EDITS) && !oneHost) {
       later(30, this::editCopy);
     }
+    struck.run();
   }
 
   /** Writes the correct list of VMs, or one without one of them. */
@@ -269,8 +329,7 @@ final class Disaster extends ScheduledActions {
     spec(tree)
         .set(
             "virtualMachines",
-            io.siterecovery.simulator.world.Objects.group(namespace, group, names, "running")
-                .at("/spec/virtualMachines"));
+            Objects.group(namespace, group, names, "running").at("/spec/virtualMachines"));
   }
 
   /** Prevents one of the VM's resources from being synced. */

@@ -127,7 +127,12 @@ public enum FaultKind {
    */
   DISKLESS,
   /** The DRBD Operator replicates the disks. */
-  OPERATOR;
+  OPERATOR,
+  /**
+   * The loss of a rescue strikes during a failover: the target, just after ownership has moved to
+   * it, or with {@link #HALF} the node of a VM that is stopping.
+   */
+  MIDWAY;
 
   private static final String NONE = "none";
   private static final String DEFAULT = "default";

@@ -63,6 +63,9 @@ final class Rescue {
    * @param returns called just before the site returns
    */
   void run(LongConsumer until, BooleanSupplier failed, Runnable returns) {
+    while (!disaster.hasStruck() && !failed.getAsBoolean()) {
+      until.accept(events.micros() + EventQueue.SECOND);
+    }
     rules.begin(disaster.left(), disaster.at(), calm);
     long settled = events.micros() + SETTLES;
     while (events.micros() < settled && !failed.getAsBoolean()) {

@@ -45,6 +45,9 @@ final class Rescuer extends ScheduledActions {
   private static final Pattern DELETE_VMI =
       Pattern.compile("kubectl delete vmi (\\S+) -n ([\\w-]+)");
 
+  private static final Pattern ADVICE =
+      Pattern.compile("run: pgctl failover \\S+ -n \\S+ --to (\\S+) --emergency( --force)?");
+
   private final String target;
   private final BiConsumer<Group, ObjectNode> amend;
   private final Map<Group, ObjectKey> last = new HashMap<>();
@@ -112,10 +115,30 @@ final class Rescuer extends ScheduledActions {
     boolean dryRunDone = failover.filter(o -> o.at("spec", "dryRun").asBoolean()).isPresent();
     long since = endSeen.computeIfAbsent(group, _ -> events.micros());
     boolean readIt = failover.isEmpty() || dryRunDone || events.micros() - since >= TO_READ;
-    if (readIt && !allRun(group)) {
+    if (readIt && !allRun(group) && !followsAdvice(group, failover)) {
       failover.filter(_ -> !world.agentsAct(group)).ifPresent(this::reconnect);
-      request(group, !dryRunDone && random.chance(0.3));
+      request(group, target, true, !dryRunDone && random.chance(0.3));
     }
+  }
+
+  /**
+   * After a failover that has lost its target, the operator runs the command in its result, and has
+   * no other idea. Returns whether that is what the operator is doing.
+   */
+  private boolean followsAdvice(Group group, Optional<Stored> own) {
+    Optional<Stored> interrupted =
+        find(new ObjectKey(ResourceKind.FAILOVER, "dr-" + group.deployment(), Disaster.MIDWAY))
+            .filter(f -> own.isEmpty() && f.text("spec", "protectionGroup").equals(group.name()))
+            .filter(f -> !f.text("spec", "targetCluster").equals(target))
+            .filter(f ->
+                f.text("status", "state").isEmpty()
+                    || f.text("status", "operation", "refusalReason").equals("TargetDidNotStart"));
+    interrupted
+        .filter(f -> !f.text("status", "state").isEmpty())
+        .map(f -> ADVICE.matcher(f.text("status", "message")))
+        .filter(Matcher::find)
+        .ifPresent(advice -> request(group, advice.group(1), advice.group(2) != null, false));
+    return interrupted.isPresent();
   }
 
   private Optional<Stored> find(ObjectKey key) {
@@ -133,17 +156,17 @@ final class Rescuer extends ScheduledActions {
                 .isPresent());
   }
 
-  private void request(Group group, boolean dryRun) {
+  private void request(Group group, String to, boolean force, boolean dryRun) {
     String name = (dryRun ? "rehearse-" : "rescue-") + ++requests;
     String namespace = "dr-" + group.deployment();
     endSeen.remove(group);
     last.put(group, new ObjectKey(ResourceKind.FAILOVER, namespace, name));
-    ObjectNode request = Objects.emergency(namespace, name, group, target, true);
+    ObjectNode request = Objects.emergency(namespace, name, group, to, force);
     spec(request).put("dryRun", dryRun);
     amend.accept(group, request);
     act(
         "user",
-        () -> "requests " + name + " for " + group + " to " + target + ", with force",
+        () -> "requests " + name + " for " + group + " to " + to + (force ? ", with force" : ""),
         () -> world.at(World.QUORUM).create(USER, ResourceKind.FAILOVER, request));
   }
 

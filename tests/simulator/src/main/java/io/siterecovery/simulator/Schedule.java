@@ -244,6 +244,7 @@ public final class Schedule {
             FaultKind.PLACEMENT,
             FaultKind.DOUBLES,
             FaultKind.FAILBACKS,
+            FaultKind.MIDWAY,
             FaultKind.PORTS)
         .filter(allowed::contains)
         .forEach(wanted::add);

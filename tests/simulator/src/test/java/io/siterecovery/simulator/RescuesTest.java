@@ -82,6 +82,11 @@ class RescuesTest {
     run(40, EnumSet.of(FaultKind.RESCUES, FaultKind.PORTS, FaultKind.TIMEOUTS));
   }
 
+  @Test
+  void the_advice_after_the_loss_of_a_target_recovers_its_vms() {
+    run(40, EnumSet.of(FaultKind.RESCUES, FaultKind.MIDWAY, FaultKind.HALF));
+  }
+
   private static void run(int schedules) {
     run(schedules, FAULTS);
   }

@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.refusal.StartObstacles;
 import io.siterecovery.failover.core.replication.ClosedHosts;
+import io.siterecovery.failover.core.replication.NodeVerdict;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.core.taint.TaintSafety;
@@ -120,7 +121,11 @@ final class AfterTransfer {
           new StartingVms(
               accepted, s.work(), Optional.of(observed.target().waiting()), startDeadline()));
     }
-    if (observed.isPast(s.deadline()) || observed.target().lost()) {
+    // Kubernetes restarts the VMs of a dead node only once it is out of service.
+    Set<String> dead = observed.target().vmsOn(NodeVerdict.DEAD::equals).keySet();
+    if (observed.isPast(s.deadline())
+        || observed.target().lost()
+        || (!dead.isEmpty() && observed.target().waitsOnlyFor(dead))) {
       return failed(
           new FailureCause.TargetDidNotStart(
               accepted.target(),
@@ -129,6 +134,7 @@ final class AfterTransfer {
               obstacles(accepted, observed)));
     }
     List<Effect> effects = new ArrayList<>(PendingCommands.toStart(s, observed).effects());
+    effects.addAll(new HeldDisks(accepted, observed).releases());
     if (!observed.taints().isEmpty()) {
       if (s.work().isEmpty()) {
         return Decision.of(removing());

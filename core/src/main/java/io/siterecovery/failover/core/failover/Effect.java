@@ -7,6 +7,7 @@ import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import java.util.List;
+import java.util.Set;
 
 /** An action outside this process. Effects are retried, so each must be idempotent. */
 public sealed interface Effect {
@@ -35,6 +36,9 @@ public sealed interface Effect {
    */
   record RemoveTaints(ClusterId cluster, List<NodeTaint> taints, TaintRemovalRecord stored)
       implements Effect {}
+
+  /** Tell a node's agent that these DRBD resources need not keep its start-up taint. */
+  record ReleaseDisks(ClusterId cluster, String node, Set<String> resources) implements Effect {}
 
   /** Have node agents run DRBD commands that the user has confirmed. */
   record RequestDrbdActions(List<DrbdCommand> commands) implements Effect {}

@@ -17,6 +17,7 @@ import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.messages.VmMessages;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -28,11 +29,15 @@ import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.RequestCause;
 import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.replication.NodeVerdicts;
+import io.siterecovery.failover.core.replication.Replication;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -121,7 +126,48 @@ public final class FailoverPolicy {
     if (lockedByUs && !ownership.actsFor(observed.instanceId())) {
       return stay(state, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
     }
-    return step(state, current);
+    Decision decision = step(state, current);
+    return lockedByUs && decision.next() instanceof Failed failed
+        ? Decision.of(advised(failed, ownership))
+        : decision;
+  }
+
+  /**
+   * Whatever ended the failover, its next step has to fit the site that it leaves the group at. A
+   * new Failover cannot start VMs at a site that is down, or that are still on a dead node.
+   */
+  private Failed advised(Failed failed, Ownership ownership) {
+    if (!(ownership.owner() instanceof Owner.At(var active))) {
+      return failed;
+    }
+    boolean isAtTarget = active.equals(accepted.target());
+    Observation.Side here = isAtTarget ? observed.target() : observed.source();
+    Set<String> dead = here.vmsOn(NodeVerdict.DEAD::equals).keySet();
+    Cause cause = failed.why().cause();
+    if (!here.reachable()) {
+      cause =
+          new FailureCause.SiteDown(
+              cause, accepted.group(), active, here.lost(), reachableBesides(active));
+    } else if (!dead.isEmpty()) {
+      cause = new FailureCause.NodesDown(cause, dead);
+    }
+    return new Failed(new Refusal(cause), failed.rolledBack());
+  }
+
+  /** A retry observes only the active site, so the node agents stand in for the other one. */
+  private Optional<ClusterId> reachableBesides(ClusterId active) {
+    if (accepted.isRetry()) {
+      NodeVerdicts nodes = observed.nodes();
+      return observed
+          .replication()
+          .hosts()
+          .filter(host -> !host.cluster().equals(active) && nodes.of(host.node()).isAlive())
+          .map(Replication.Host::cluster)
+          .findFirst();
+    }
+    return active.equals(accepted.target())
+        ? Optional.of(accepted.source()).filter(_ -> observed.source().reachable())
+        : Optional.of(accepted.target()).filter(_ -> observed.target().reachable());
   }
 
   private Decision step(Active state, ObservedOwnership current) {
@@ -313,6 +359,14 @@ public final class FailoverPolicy {
             || (accepted.isEmergency() && !observed.source().reachable());
     if (down && observed.topicEnds().isPresent()) {
       return verificationSteps.begin(observed.topicEnds().get(), s.deadline());
+    }
+    Map<String, Set<String>> dead = observed.source().vmsOn(NodeVerdict::isDead);
+    dead.keySet().removeAll(StepScope.confirmedOff(accepted, observed));
+    if (!down && !dead.isEmpty() && !accepted.isConfirmed() && observed.source().reachable()) {
+      // Nothing can stop these VMs, and the recovery of their nodes needs the group's lock.
+      return rollback.begin(
+          new ReadinessCause.NodesLost(
+              accepted.group(), accepted.source(), accepted.target(), dead, List.of()));
     }
     if (observed.isPast(s.deadline()) && down) {
       return rollback.begin(

@@ -1,14 +1,14 @@
 package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.fit.Obstacle;
-import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.refusal.PendingVms;
-import io.siterecovery.failover.core.replication.LostHosts;
+import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.taint.Taints;
 import java.time.Duration;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -172,8 +173,22 @@ public record Observation(
 
     /** Whether all VMs run except those that cannot start before one of these hosts is back. */
     boolean waitsOnlyFor(Set<String> hosts) {
-      return reachable
-          && vms.stream().allMatch(v -> v.power() == Power.UP || v.remains().areOn(hosts));
+      return reachable && vms.stream().allMatch(v -> v.isAsDesired() || v.remains().areOn(hosts));
+    }
+
+    /** The VMs of which something is left on a node with such a verdict, by node. */
+    Map<String, Set<String>> vmsOn(Predicate<NodeVerdict> which) {
+      Map<String, Set<String>> byNode = new TreeMap<>();
+      for (Vm vm : vms) {
+        vm.remains()
+            .down()
+            .forEach((node, verdict) -> {
+              if (vm.power() != Power.DOWN && which.test(verdict)) {
+                byNode.computeIfAbsent(node, _ -> new TreeSet<>()).add(vm.name());
+              }
+            });
+      }
+      return byNode;
     }
 
     boolean anyIs(Power power) {
@@ -198,7 +213,9 @@ public record Observation(
           group.namespace(),
           vms.stream()
               .filter(which)
-              .map(vm -> new PendingVms.Vm(vm.name(), vm.waitsFor(), vm.remains().problem()))
+              .map(vm ->
+                  new PendingVms.Vm(
+                      vm.name(), vm.waitsFor(), vm.remains().problem(), vm.remains().down()))
               .toList());
     }
 
@@ -316,11 +333,13 @@ public record Observation(
    * @param hosts their nodes; an empty name stands for an unknown node
    * @param stopRequested the stop was requested, so the cluster does not restart the VM
    * @param problem KubeVirt's status for what keeps the VM from running; may be empty
+   * @param down those of the nodes that are dead, or suspected to be
    */
-  public record Remains(Set<String> hosts, boolean stopRequested, String problem) {
+  public record Remains(
+      Set<String> hosts, boolean stopRequested, String problem, Map<String, NodeVerdict> down) {
 
     public Remains(Set<String> hosts, boolean stopRequested) {
-      this(hosts, stopRequested, "");
+      this(hosts, stopRequested, "", Map.of());
     }
 
     public static final Remains NONE = new Remains(Set.of(), false);
@@ -338,7 +357,9 @@ public record Observation(
   public enum Power {
     UP,
     DOWN,
-    BETWEEN
+    BETWEEN,
+    /** Its VMI shows that it runs, but on a node that is down. */
+    UNKNOWN
   }
 
   /** The state of the fence at the source. */
@@ -396,8 +417,8 @@ public record Observation(
             obstacles);
   }
 
-  Set<String> lostHosts(ClusterId at, ClusterId from) {
-    return LostHosts.of(replication, at, from, now);
+  NodeVerdicts nodes() {
+    return replication.verdicts(now);
   }
 
   /** Names of the group's VMs at both sites. */

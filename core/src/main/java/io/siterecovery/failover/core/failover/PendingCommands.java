@@ -42,7 +42,7 @@ record PendingCommands(AcceptedFailover accepted, List<DrbdCommand> all, boolean
     List<DrbdCommand> all =
         observed.target().vms().stream()
             .filter(_ -> promotes && observed.target().reachable())
-            .filter(vm -> vm.power() != Power.UP)
+            .filter(vm -> vm.power() != Power.UP && vm.power() != Power.UNKNOWN)
             .flatMap(vm ->
                 EmergencyProof.commandsAt(
                     accepted.target(),

@@ -64,9 +64,7 @@ final class Rollback {
     boolean over =
         observed.isPast(s.deadline())
             || observed.source().lost()
-            || observed
-                .source()
-                .waitsOnlyFor(observed.lostHosts(accepted.source(), accepted.target()));
+            || observed.source().waitsOnlyFor(observed.nodes().unreachableAt(accepted.source()));
     if (holder.isAt(accepted.target())) {
       // Ownership was transferred before the rollback began, and that cannot be undone.
       return Decision.of(afterTransfer.starting(Optional.empty()));

@@ -9,7 +9,7 @@ import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.replication.LostHosts;
+import io.siterecovery.failover.core.replication.NodeVerdict;
 import java.util.Set;
 
 /** Selects the VMs that a step of a failover waits for and has to verify. */
@@ -47,14 +47,13 @@ public final class StepScope {
   }
 
   /** Unreachable source nodes that {@code force: true} or their taint confirms to be off. */
-  private static Set<String> confirmedOff(AcceptedFailover accepted, Observation observed) {
+  static Set<String> confirmedOff(AcceptedFailover accepted, Observation observed) {
     if (!accepted.isEmergency() || accepted.isRetry()) {
       return Set.of();
     }
     return accepted.isConfirmed()
-        ? observed.lostHosts(accepted.source(), accepted.target())
-        : LostHosts.outOfService(
-            observed.replication(), accepted.source(), accepted.target(), observed.now());
+        ? observed.nodes().unreachableAt(accepted.source())
+        : observed.nodes().at(accepted.source(), NodeVerdict.OUT_OF_SERVICE::equals);
   }
 
   private StepScope() {}

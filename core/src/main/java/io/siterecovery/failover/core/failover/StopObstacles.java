@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *     finished, as text
  * @param primaries demotions of leftover Primaries that no node agent runs
  * @param hostsConfirmedLost the nodes have been unreachable for too long to wait for them
- * @param alive those of the nodes that are Ready, or that another disk is connected to
+ * @param alive those of the nodes that have just reported, or that are still Ready
  */
 public record StopObstacles(
     Map<String, Set<String>> hosts,

@@ -121,6 +121,7 @@ public final class VmProgress {
   private static String state(Vm vm, Power end) {
     return switch (vm.power()) {
       case UP -> "Running";
+      case UNKNOWN -> "Unknown";
       case DOWN -> end == Power.DOWN || vm.waitsFor().isEmpty() ? "Stopped" : "Waiting";
       case BETWEEN -> end == Power.DOWN ? "Stopping" : "Starting";
     };

@@ -64,6 +64,10 @@ public final class Commands {
     return "kubectl taint node %s %s-".formatted(node, OutOfService.TAINT);
   }
 
+  public static String recoverNodes(Collection<String> nodes) {
+    return "pgctl node recover " + String.join(" ", nodes);
+  }
+
   public static String listPods(String namespace, String node) {
     return "kubectl get pods -n %s --field-selector spec.nodeName=%s".formatted(namespace, node);
   }

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.messages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.refusal.PendingVms;
 import io.siterecovery.failover.core.refusal.Reason;
@@ -138,6 +139,15 @@ public final class FailureMessages {
               Message.of(c.cause()),
               c.source() + " is unreachable, so the group has no active site",
               betweenSites(c.group(), c.source(), c.target(), c.deployment()));
+      case FailureCause.SiteDown c -> withNext(c.cause(), afterSiteLoss(c));
+      case FailureCause.NodesDown c ->
+          withNext(
+              c.cause(),
+              "make sure that %s %s powered off, then run: %s"
+                  .formatted(
+                      String.join(" and ", c.nodes()),
+                      c.nodes().size() == 1 ? "is" : "are",
+                      Commands.recoverNodes(c.nodes())));
       case FailureCause.StillNotRecovered c -> {
         Message original = Message.of(c.cause());
         yield withOutcome(
@@ -159,6 +169,24 @@ public final class FailureMessages {
   static String awaitRollback(ClusterId source, String runEmergency) {
     return "the group is rolled back automatically once %1$s is reachable. If %1$s is permanently lost, %2$s"
         .formatted(source, runEmergency);
+  }
+
+  private static Message withNext(Cause cause, String next) {
+    Message original = Message.of(cause);
+    return new Message(original.reason(), original.summary(), next, original.details());
+  }
+
+  private static String afterSiteLoss(FailureCause.SiteDown c) {
+    if (c.other().isEmpty()) {
+      return "neither site is reachable. Restore one of them, then run: pgctl status";
+    }
+    String recover =
+        "to recover the group on %s, %s"
+            .formatted(c.other().get(), Commands.runEmergency(c.group(), c.other().get()));
+    return c.isLost()
+        ? "%s is down; %s".formatted(c.site(), recover)
+        : "the VMs start automatically once the API server of %1$s is reachable. If %1$s is down, %2$s"
+            .formatted(c.site(), recover);
   }
 
   private static Message withOutcome(Message original, String outcome, String next) {
@@ -183,17 +211,21 @@ public final class FailureMessages {
   private static String nextAfterRollback(String reason, GroupId group, ClusterId source) {
     Map<Reason, String> steps =
         Map.of(
-            Reason.CANCELLED, "if you still want to fail over",
+            Reason.CANCELLED,
+            "if you still want to fail over",
             Reason.DATA_NOT_PROVEN,
-                "check replication with %s; once it is healthy"
-                    .formatted(Commands.describeGroup(group)),
+            "check replication with %s; once it is healthy"
+                .formatted(Commands.describeGroup(group)),
             Reason.SOURCE_DID_NOT_STOP,
-                "on %s, find the cause with %s; once it is fixed"
-                    .formatted(source, Commands.describeVmis(group.namespace())),
-            Reason.SOURCE_LOST, "once %s is reachable and stable".formatted(source),
+            "on %s, find the cause with %s; once it is fixed"
+                .formatted(source, Commands.describeVmis(group.namespace())),
+            Reason.HOST_LOST,
+            "once the nodes of %s are healthy".formatted(source),
+            Reason.SOURCE_LOST,
+            "once %s is reachable and stable".formatted(source),
             Reason.SOURCE_NOT_FENCED,
-                "check whether the API server of %s is slow or denies the control plane's requests; once that is fixed"
-                    .formatted(source));
+            "check whether the API server of %s is slow or denies the control plane's requests; once that is fixed"
+                .formatted(source));
     return Reason.parse(reason).map(steps::get).map(step -> step + ", " + Message.RETRY).orElse("");
   }
 

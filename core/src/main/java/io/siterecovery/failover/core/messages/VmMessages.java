@@ -26,6 +26,15 @@ public final class VmMessages {
   }
 
   private static String of(PendingVms.Vm vm, String namespace) {
+    if (!vm.down().isEmpty()) {
+      return vm.down().entrySet().stream()
+          .map(node ->
+              "node "
+                  + node.getKey()
+                  + (node.getValue().isDead() ? " is down" : " has stopped answering"))
+          .sorted()
+          .collect(Collectors.joining(", ", vm.name() + " (", ")"));
+    }
     if (!vm.waitsFor().isEmpty()) {
       return vm.name() + " (waiting for " + vm.waitsFor() + ")";
     }

@@ -109,7 +109,7 @@ public final class AbandonedDisks {
         .filter(report ->
             current.contains(report)
                 ? isComplete(report) || hasCompletePeers(report)
-                : isComplete(report) && at.replication().ready().contains(report.node()))
+                : isComplete(report) && at.verdict(report.node()).showsLife())
         .map(report -> report.issue(NodeProblem.HAS_NEWER_DATA_THAN_SNAPSHOT));
   }
 

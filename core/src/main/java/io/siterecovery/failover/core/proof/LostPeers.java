@@ -7,6 +7,7 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication.Host;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
@@ -66,7 +67,7 @@ public record LostPeers(Situation at, String resource, List<NodeReport> reportin
    */
   Stream<ReplicaIssue> mayStillWrite() {
     return at.replication().reportsOf(resource, at.source()).stream()
-        .filter(r -> at.replication().outOfService().contains(r.node()))
+        .filter(r -> at.replication().nodes().get(r.node()) == NodeState.OUT_OF_SERVICE)
         .filter(r ->
             r.isCurrentAt(at.now(), Freshness.PROOF) ? r.isInUse() : !at.isConfirmedOff(r.node()))
         .map(r -> r.issue(NodeProblem.OUT_OF_SERVICE_BUT_ALIVE));

@@ -87,9 +87,9 @@ record SilentNodes(Situation situation, String resource, List<NodeReport> report
   }
 
   /**
-   * Whether the replica may have newer data than the usable ones, and Kubernetes still calls its
-   * node Ready. Data that is known to be newer is awaited almost at once. Otherwise the node first
-   * has to stay Ready for longer than a dead one does.
+   * Whether the replica may have newer data than the usable ones, and its node still shows life.
+   * Data that is known to be newer is awaited almost at once. Otherwise the node first has to stay
+   * Ready for longer than a dead one does.
    */
   boolean isAwaited(NodeReport report, List<NodeReport> usable) {
     boolean mayBeNewer =
@@ -97,7 +97,7 @@ record SilentNodes(Situation situation, String resource, List<NodeReport> report
             && usable.stream()
                 .noneMatch(other ->
                     LostPeers.isConnected(other, report.node()) || age.isOlder(report, other));
-    if (!mayBeNewer || !situation.replication().ready().contains(report.node())) {
+    if (!mayBeNewer || !situation.verdict(report.node()).showsLife()) {
       return false;
     }
     return isNewest(report, usable)

@@ -1,7 +1,8 @@
 package io.siterecovery.failover.core.proof;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.replication.LostHosts;
+import io.siterecovery.failover.core.replication.NodeState;
+import io.siterecovery.failover.core.replication.NodeVerdict;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.model.FailoverSpec.FromSnapshot;
@@ -85,7 +86,13 @@ public record Situation(
 
   /** The source nodes that their taint confirms to be off. It confirms nothing else. */
   public Set<String> outOfService() {
-    return sourceReachable ? LostHosts.outOfService(replication, source, target, now) : Set.of();
+    return sourceReachable && replication.nodes().containsValue(NodeState.OUT_OF_SERVICE)
+        ? replication.verdicts(now).at(source, NodeVerdict.OUT_OF_SERVICE::equals)
+        : Set.of();
+  }
+
+  NodeVerdict verdict(String node) {
+    return replication.verdicts(now).of(node);
   }
 
   boolean isConfirmedOff(String node) {

@@ -76,6 +76,19 @@ public sealed interface FailureCause extends Cause {
   record StillNotRecovered(Cause cause, Set<String> vms) implements FailureCause {}
 
   /**
+   * The failover has left the group at a site that is unreachable.
+   *
+   * @param isLost the site is confirmed to be down, and not only its API server
+   * @param other the group's other site, if that is reachable
+   */
+  record SiteDown(
+      Cause cause, GroupId group, ClusterId site, boolean isLost, Optional<ClusterId> other)
+      implements FailureCause {}
+
+  /** The failover has left VMs on dead nodes of the active site. */
+  record NodesDown(Cause cause, Set<String> nodes) implements FailureCause {}
+
+  /**
    * @param waitsFor why the taints were not removed; may be empty
    */
   record BlockingTaints(String taints, String waitsFor) {}

@@ -1,6 +1,8 @@
 package io.siterecovery.failover.core.refusal;
 
+import io.siterecovery.failover.core.replication.NodeVerdict;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The VMs at one site that have not reached their desired power state.
@@ -12,6 +14,7 @@ public record PendingVms(boolean reachable, String namespace, List<Vm> vms) {
   /**
    * @param waitsFor VMs that come earlier in the boot order; may be empty
    * @param problem the status with which KubeVirt explains the delay; may be empty
+   * @param down its nodes that are dead, or suspected to be
    */
-  public record Vm(String name, String waitsFor, String problem) {}
+  public record Vm(String name, String waitsFor, String problem, Map<String, NodeVerdict> down) {}
 }

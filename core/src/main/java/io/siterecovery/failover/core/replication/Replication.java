@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.refusal.ReplicaIssue.NodeProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -31,9 +32,8 @@ import java.util.stream.Stream;
  *     exists on either site
  * @param unreportedPeers hosts that DRBD lists as peers and whose agents never reported any of
  *     these disks
- * @param outOfService those of these nodes that are not Ready and have Kubernetes' taint {@code
- *     node.kubernetes.io/out-of-service}, according to an API server that is reachable now
- * @param ready those that are Ready, according to such an API server
+ * @param nodes the state of these nodes and of those that the VMs are on, for sites whose API
+ *     server is reachable now
  * @param omitted disks that may hold data, and that their VM would start without after a failover
  * @param signsOfLife reports on other disks of the deployment that show a connection to one of
  *     these nodes whose own agent is silent
@@ -43,8 +43,7 @@ public record Replication(
     List<NodeReport> reports,
     Set<String> removed,
     List<Host> unreportedPeers,
-    Set<String> outOfService,
-    Set<String> ready,
+    Map<String, NodeState> nodes,
     List<GroupVolume> omitted,
     List<NodeReport> signsOfLife) {
 
@@ -53,8 +52,7 @@ public record Replication(
     reports = reportsByResource(reports);
     removed = Set.copyOf(removed);
     unreportedPeers = List.copyOf(unreportedPeers);
-    outOfService = Set.copyOf(outOfService);
-    ready = Set.copyOf(ready);
+    nodes = Map.copyOf(nodes);
     omitted = List.copyOf(omitted);
     signsOfLife = List.copyOf(signsOfLife);
   }
@@ -64,7 +62,7 @@ public record Replication(
       List<NodeReport> reports,
       Set<String> removed,
       List<Host> unreportedPeers) {
-    this(volumes, reports, removed, unreportedPeers, Set.of(), Set.of(), List.of(), List.of());
+    this(volumes, reports, removed, unreportedPeers, Map.of(), List.of(), List.of());
   }
 
   public Replication(List<GroupVolume> volumes, List<NodeReport> reports, Set<String> removed) {
@@ -285,31 +283,21 @@ public record Replication(
         .distinct();
   }
 
-  public Replication withOutOfService(Set<String> nodes) {
-    return new Replication(
-        volumes, reports, removed, unreportedPeers, nodes, ready, omitted, signsOfLife);
-  }
-
   public Replication withOmitted(List<GroupVolume> disks) {
-    return new Replication(
-        volumes, reports, removed, unreportedPeers, outOfService, ready, disks, signsOfLife);
+    return new Replication(volumes, reports, removed, unreportedPeers, nodes, disks, signsOfLife);
   }
 
-  public Replication withReady(Set<String> nodes) {
+  public Replication withNodes(Map<String, NodeState> states) {
     return new Replication(
-        volumes, reports, removed, unreportedPeers, outOfService, nodes, omitted, signsOfLife);
+        volumes, reports, removed, unreportedPeers, states, omitted, signsOfLife);
   }
 
   public Replication withSignsOfLife(List<NodeReport> others) {
-    return new Replication(
-        volumes, reports, removed, unreportedPeers, outOfService, ready, omitted, others);
+    return new Replication(volumes, reports, removed, unreportedPeers, nodes, omitted, others);
   }
 
-  /** Whether any disk of the deployment is connected to the node, which shows that it runs. */
-  public boolean isConnectedTo(String node, Instant now) {
-    return Stream.concat(reports.stream(), signsOfLife.stream())
-        .anyMatch(
-            report -> report.isCurrentAt(now, Freshness.REPORT) && report.isConnectedTo(node));
+  public NodeVerdicts verdicts(Instant now) {
+    return new NodeVerdicts(this, now);
   }
 
   /** Names the disks in a resource by their PVCs and VMs, which users know. */
@@ -348,8 +336,7 @@ public record Replication(
         reports,
         removed,
         unreportedPeers,
-        outOfService,
-        ready,
+        nodes,
         omitted.stream().filter(kept).toList(),
         signsOfLife);
   }

@@ -157,6 +157,37 @@ class AfterTransferTest extends FailoverScene {
   }
 
   @Test
+  void the_next_step_leads_away_from_a_site_that_is_down() {
+    String back = "run: pgctl failover web-tier -n production --to cluster1 --emergency";
+    world.ownership = GRANTED;
+    world.target = SILENT.asLost();
+    assertThat(nextStep(new StartingVms(accepted(), LATER)))
+        .startsWith("cluster2 is down")
+        .endsWith(back);
+
+    world.target = SILENT;
+    assertThat(nextStep(new StartingVms(accepted(), PAST)))
+        .contains("If cluster2 is down")
+        .endsWith(back);
+
+    world.source = SILENT;
+    assertThat(nextStep(new StartingVms(accepted(), PAST))).startsWith("neither site is reachable");
+
+    world.ownership = CLOSED.grant(SOURCE);
+    world.target = side(Power.DOWN);
+    assertThat(nextStep(new RollingBack(accepted(), new Refusal("SourceLost", "x"), PAST)))
+        .endsWith("--to cluster2 --emergency");
+
+    world.ownership = GRANTED.release().lockedBy(retry().lock(), retry().historyEntry());
+    world.target = SILENT.asLost();
+    assertThat(nextStep(new StartingVms(retry(), LATER))).endsWith(back);
+  }
+
+  private String nextStep(Active state) {
+    return ((Failed) decide(state).next()).why().next();
+  }
+
+  @Test
   void another_try_at_the_target_takes_only_the_lock_and_starts() {
     AcceptedFailover retry = retry();
     StartingVms state = new StartingVms(retry, LATER);

@@ -17,8 +17,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.failover.AcceptedFailover.Kind;
+import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Granting;
 import io.siterecovery.failover.core.failover.FailoverState.Proving;
+import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
+import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Remains;
@@ -26,7 +29,8 @@ import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.SourceInspection;
-import io.siterecovery.failover.core.replication.LostHosts;
+import io.siterecovery.failover.core.replication.NodeState;
+import io.siterecovery.failover.core.replication.NodeVerdict;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
@@ -36,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One host of the source is dead. The source's API server shows its VMs forever. */
@@ -124,8 +129,74 @@ class LostHostTest extends FailoverScene {
   void a_host_that_just_reported_may_return_but_one_that_is_long_unreachable_does_not() {
     NodeReport lately = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(9), true));
     NodeReport longAgo = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(11), true));
-    assertThat(LostHosts.areConfirmedLost(replication(lately, ALONE), Set.of("n1"), NOW)).isFalse();
-    assertThat(LostHosts.areConfirmedLost(replication(longAgo, ALONE), Set.of("n1"), NOW)).isTrue();
+    assertThat(replication(lately, ALONE).verdicts(NOW).of("n1")).isEqualTo(NodeVerdict.LATE);
+    assertThat(replication(longAgo, ALONE).verdicts(NOW).of("n1")).isEqualTo(NodeVerdict.UNREAD);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, CONNECTING, OUT_OF_SERVICE, REPORTING",
+    "11, CONNECTED, READY, AGENT_DOWN",
+    "11, CONNECTED, OUT_OF_SERVICE, ONLY_DRBD",
+    "9, CONNECTING, NOT_READY, LATE",
+    "11, CONNECTING, READY, SUSPECTED",
+    "11, STAND_ALONE, READY, SILENT",
+    "11, CONNECTING, NOT_READY, DEAD",
+    "11, CONNECTING, OUT_OF_SERVICE, OUT_OF_SERVICE"
+  })
+  void a_sign_of_life_outranks_the_node(
+      int silence, ConnectionState link, NodeState state, NodeVerdict expected) {
+    NodeReport last = lastWord(new Heartbeat.Received("run-1", NOW.minusSeconds(silence), true));
+    assertThat(replication(last, alone(link)).withNodes(Map.of("n1", state)).verdicts(NOW).of("n1"))
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PLANNED", "PARTIAL", "EMERGENCY"})
+  void once_the_host_is_dead_the_failover_ends_with_the_command_that_recovers_it(Kind kind) {
+    StoppingVms stopping = new StoppingVms(emergency(kind), LATER);
+    world.source = on(Power.BETWEEN, NodeVerdict.SUSPECTED);
+    assertThat(decide(stopping).next()).isEqualTo(stopping);
+
+    world.replication = replication(DEAD, ALONE);
+    world.source = on(Power.BETWEEN, NodeVerdict.DEAD);
+    RollingBack back = (RollingBack) decide(stopping).next();
+    world.ownership = CLOSED.grant(SOURCE);
+
+    Failed failed = (Failed) decide(back).next();
+    assertThat(failed.rolledBack()).isTrue();
+    assertThat(failed.why().reason()).isEqualTo("HostLost");
+    assertThat(failed.why().summary()).contains("vm (node n1 is down)");
+    assertThat(failed.why().next()).endsWith("run: pgctl node recover n1");
+  }
+
+  @Test
+  void a_vm_on_a_dead_host_of_the_target_is_awaited_only_if_kubernetes_restarts_it() {
+    world.ownership = GRANTED;
+    StartingVms starting = new StartingVms(accepted(), LATER);
+    for (NodeVerdict verdict : List.of(NodeVerdict.SUSPECTED, NodeVerdict.OUT_OF_SERVICE)) {
+      world.target = on(Power.UNKNOWN, verdict);
+      assertThat(decide(starting).next()).isEqualTo(starting);
+    }
+    world.target = on(Power.UNKNOWN, NodeVerdict.DEAD);
+    assertThat(((Failed) decide(starting).next()).why().next())
+        .endsWith("run: pgctl node recover n1");
+  }
+
+  private static Side on(Power power, NodeVerdict verdict) {
+    Remains remains = new Remains(Set.of("n1"), true, "", Map.of("n1", verdict));
+    return new Side(
+        true,
+        List.of(
+            new Vm(
+                "vm",
+                true,
+                power,
+                Optional.of(CLAIM),
+                Optional.of(CLAIM),
+                "",
+                Optional.empty(),
+                remains)));
   }
 
   private static Set<String> neverHeard(Heartbeat heartbeat, NodeReport observer) {
@@ -136,7 +207,7 @@ class LostHostTest extends FailoverScene {
             observed.reports(),
             Set.of(),
             List.of(new Replication.Host(SOURCE, "n1", heartbeat)));
-    return LostHosts.of(with, SOURCE, TARGET, NOW);
+    return with.verdicts(NOW).unreachableAt(SOURCE);
   }
 
   @Test
@@ -152,7 +223,7 @@ class LostHostTest extends FailoverScene {
   }
 
   private static Set<String> lost(NodeReport... reports) {
-    return LostHosts.of(replication(reports), SOURCE, TARGET, NOW);
+    return replication(reports).verdicts(NOW).unreachableAt(SOURCE);
   }
 
   private static NodeReport lastWord(Heartbeat heartbeat) {

@@ -26,6 +26,7 @@ import io.siterecovery.failover.core.proof.Evidence;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Situation;
 import io.siterecovery.failover.core.proof.SourceInspection;
+import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
@@ -158,7 +159,7 @@ class OutOfServiceTest extends FailoverScene {
 
   static Replication tainted(SampleReplica... nodes) {
     return replication(Stream.of(nodes).map(SampleReplica::report).toArray(NodeReport[]::new))
-        .withOutOfService(Set.of("n1"));
+        .withNodes(Map.of("n1", NodeState.OUT_OF_SERVICE));
   }
 
   /** Whether a failover gets past its VM, which the API server still shows on n1. */

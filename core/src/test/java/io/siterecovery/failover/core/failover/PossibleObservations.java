@@ -34,6 +34,7 @@ import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.failover.core.proof.SourceInspection;
+import io.siterecovery.failover.core.replication.NodeVerdict;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.taint.AffectedGroups;
@@ -42,6 +43,7 @@ import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.core.taint.Taints.Check;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -193,7 +195,11 @@ final class PossibleObservations {
         new Remains(
             /* hosts= */ choose.either() ? Set.of() : Set.of("n1"),
             /* stopRequested= */ choose.either(),
-            /* problem= */ choose.either() ? "" : "ErrorUnschedulable"),
+            /* problem= */ choose.either() ? "" : "ErrorUnschedulable",
+            /* down= */ choose.either()
+                ? Map.of()
+                : Map.of(
+                    "n1", choose.either() ? NodeVerdict.DEAD : choose.anyOf(NodeVerdict.values()))),
         /* keptOff= */ choose.either(),
         /* missingPvcs= */ choose.rarelyOneOf(List.of("data")));
   }

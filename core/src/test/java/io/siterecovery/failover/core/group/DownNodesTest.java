@@ -10,6 +10,7 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.Fixtures;
 import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
+import io.siterecovery.failover.core.group.power.Sides;
 import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.model.Availability;
@@ -59,6 +60,18 @@ class DownNodesTest extends GroupScene {
           assertThat(Objects.requireNonNull(finding.action()).target()).isEqualTo("cluster1");
         });
     assertThat(availability()).isEqualTo(Availability.DOWN);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_failover_does_not_count_a_vmi_on_a_node_that_is_down_as_running(boolean isReady) {
+    replication = layout.replication();
+    assertThat(new Sides(observe()).of(observe().sites().getFirst()).allRunning()).isTrue();
+
+    layout.powerOff(DEATH);
+    source.nodes = nodes(Map.of("a1", isReady));
+    replication = layout.replication();
+    assertThat(new Sides(observe()).of(observe().sites().getFirst()).allRunning()).isFalse();
   }
 
   @Test
@@ -152,26 +165,17 @@ class DownNodesTest extends GroupScene {
     adjust =
         all ->
             Fixtures.replication(
-                    all.reports().stream()
-                        .map(report ->
-                            Fixtures.with(
-                                report,
-                                state ->
-                                    Fixtures.peer(
-                                        state,
-                                        peer ->
-                                            Fixtures.peer(
-                                                peer,
-                                                ConnectionState.STAND_ALONE,
-                                                Role.UNKNOWN,
-                                                0L))))
-                        .toArray(Replication.NodeReport[]::new))
-                .withReady(
-                    Optional.ofNullable(source.nodes.byName().get("a1"))
-                            .filter(NodeFact::ready)
-                            .isPresent()
-                        ? Set.of("a1")
-                        : Set.of());
+                all.reports().stream()
+                    .map(report ->
+                        Fixtures.with(
+                            report,
+                            state ->
+                                Fixtures.peer(
+                                    state,
+                                    peer ->
+                                        Fixtures.peer(
+                                            peer, ConnectionState.STAND_ALONE, Role.UNKNOWN, 0L))))
+                    .toArray(Replication.NodeReport[]::new));
   }
 
   @ParameterizedTest

@@ -12,6 +12,8 @@ import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
@@ -29,6 +31,8 @@ import io.siterecovery.failover.core.group.power.Sides;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.replication.NodeState;
+import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupSpecBuilder;
@@ -74,6 +78,7 @@ class GroupBootOrderTest {
   private Ownership marked = AT_SOURCE;
   private Optional<Operation> operation = Optional.empty();
   private String desired = "running";
+  private Replication replication = replication();
   private @Nullable String dbReadiness;
   private @Nullable String vmPower;
 
@@ -94,6 +99,37 @@ class GroupBootOrderTest {
     assertThat(powered(Power.START)).containsExactly("app on " + TARGET);
     target.put("app", Vm.READY);
     assertThat(powered(Power.START)).containsExactly("web on " + TARGET);
+  }
+
+  @Test
+  void no_vm_waits_for_one_on_a_dead_node() {
+    granted();
+    target.put("db", Vm.RUNS);
+    replication = replication().withNodes(Map.of("n1", NodeState.READY));
+    assertThat(powered(Power.START)).isEmpty();
+
+    replication = replication().withNodes(Map.of("n1", NodeState.NOT_READY));
+    assertThat(powered(Power.START)).containsExactly("app on " + TARGET);
+  }
+
+  @Test
+  void no_vm_waits_for_one_that_has_had_its_turn_and_has_no_usable_replica() {
+    granted();
+    SampleReplica replica = new SampleReplica(TARGET, "n2");
+    List<Replication.GroupVolume> disk =
+        List.of(
+            new Replication.GroupVolume(
+                "db", "db-disk", Optional.of(replica.report().state().resource()), 0, ""));
+    target.put("db", Vm.TOLD_TO_START);
+    replication = new Replication(disk, List.of(replica.report()));
+    assertThat(powered(Power.START)).isEmpty();
+
+    replica.disk = DiskState.INCONSISTENT;
+    replication = new Replication(disk, List.of(replica.report()));
+    assertThat(powered(Power.START)).containsExactly("app on " + TARGET);
+
+    target.put("db", Vm.OFF);
+    assertThat(powered(Power.START)).containsExactly("db on " + TARGET);
   }
 
   @Test
@@ -277,7 +313,7 @@ class GroupBootOrderTest {
         Optional.of(new ObservedOwnership("o", "1", ownership)),
         operation,
         List.of(site(SOURCE, source, spec), site(TARGET, target, spec)),
-        replication(),
+        replication,
         DrbdTaints.NONE,
         SyncResult.NONE,
         FailoverDurations.NONE,

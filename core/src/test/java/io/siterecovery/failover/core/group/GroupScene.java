@@ -52,6 +52,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.Condition;
@@ -173,13 +174,20 @@ public abstract class GroupScene {
             ownership.map(o -> new ObservedOwnership("o", "1", o)),
             operation,
             List.of(source.site(spec, false), target.site(spec(target.copyDesires), true)),
-            replication,
+            replication.withNodes(nodeStates()),
             taints,
             definitions,
             FailoverDurations.NONE,
             standing,
             tests)
         .withSnapshots(snapshots);
+  }
+
+  private Map<String, NodeState> nodeStates() {
+    Map<String, NodeState> states = new HashMap<>(replication.nodes());
+    source.nodes.byName().forEach((name, node) -> states.put(name, NodeState.of(node)));
+    target.nodes.byName().forEach((name, node) -> states.put(name, NodeState.of(node)));
+    return states;
   }
 
   private ObjectMeta definition() {

@@ -115,13 +115,18 @@ class MessageTest {
    */
   private static Stream<Object> samples(Type type) {
     if (type instanceof ParameterizedType generic) {
-      Object value = samples(generic.getActualTypeArguments()[0]).findFirst().orElseThrow();
+      Type[] arguments = generic.getActualTypeArguments();
+      Object value = samples(arguments[0]).findFirst().orElseThrow();
       Map<Type, List<Object>> containers =
           Map.of(
               Optional.class, List.of(Optional.of(value), Optional.empty()),
               List.class, List.of(List.of(value), List.of()),
               Set.class, List.of(Set.of(value)),
-              Map.class, List.of(Map.of(value, Set.of(TEXT))));
+              Map.class,
+                  List.of(
+                      Map.of(
+                          value,
+                          samples(arguments[arguments.length - 1]).findFirst().orElseThrow())));
       return containers.getOrDefault(generic.getRawType(), List.of()).stream();
     }
     Map<Type, List<Object>> simple =

@@ -14,10 +14,12 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.repair.DrbdCommand;
+import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,7 +84,8 @@ class CutOffReplicasTest extends EmergencyScene {
   void the_older_data_is_not_used_while_the_other_host_is_ready_without_its_agent(int seconds) {
     third.reportedAt = NOW.minusSeconds(seconds);
 
-    Evidence ready = evaluate(both().withReady(Set.of("n2", "n3")));
+    Evidence ready =
+        evaluate(both().withNodes(Map.of("n2", NodeState.READY, "n3", NodeState.READY)));
 
     assertThat(ready.commands()).isEmpty();
     assertThat(ready.gaps()).allMatch(ProofGap::isTransient);
@@ -90,7 +93,11 @@ class CutOffReplicasTest extends EmergencyScene {
         .singleElement()
         .asString()
         .contains("n3 is Ready and may have the newest data", "power the node off");
-    assertThat(evaluate(both().withReady(Set.of("n2"))).missing()).as("n3 is off").isEmpty();
+    assertThat(
+            evaluate(both().withNodes(Map.of("n2", NodeState.READY, "n3", NodeState.NOT_READY)))
+                .missing())
+        .as("n3 is dead once its last heartbeat is over 10 s old")
+        .hasSize(seconds > 10 ? 0 : 1);
   }
 
   @Test
@@ -99,10 +106,10 @@ class CutOffReplicasTest extends EmergencyScene {
     third.lastInSync = null;
 
     third.reportedAt = NOW.minusSeconds(30);
-    assertThat(evaluate(both().withReady(Set.of("n3"))).missing()).isEmpty();
+    assertThat(evaluate(both().withNodes(Map.of("n3", NodeState.READY))).missing()).isEmpty();
 
     third.reportedAt = NOW.minusSeconds(61);
-    assertThat(evaluate(both().withReady(Set.of("n3"))).missing())
+    assertThat(evaluate(both().withNodes(Map.of("n3", NodeState.READY))).missing())
         .singleElement()
         .asString()
         .contains("n3 is Ready");

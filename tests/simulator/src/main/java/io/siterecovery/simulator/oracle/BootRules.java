@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** VMs start after their dependencies, and stop before them in a planned failover. */
+/**
+ * VMs start after those of their dependencies that can start, and stop before them in a planned
+ * failover.
+ */
 final class BootRules {
 
   /** A write may have been decided on a state that is this old. */
@@ -79,9 +82,9 @@ final class BootRules {
         .filter(machine::comesAfter)
         .filter(other -> isDefined(World.EAST, other) || isDefined(World.WEST, other))
         .filter(other -> !kubeVirt.hasBeenReadySince(other, since))
+        .filter(other -> !cannotStart(change.server().name(), other))
         .forEach(other ->
-            found.unless(
-                truth.excuses().dependencyDeleted(other, change.server().name()),
+            found.accept(
                 "BootOrder",
                 change.author().who()
                     + " started "
@@ -91,6 +94,23 @@ final class BootRules {
                     + " before "
                     + other
                     + " was ready"));
+  }
+
+  /** A user has deleted the VM, or it has had its turn and is on a dead node or lacks a disk. */
+  private boolean cannotStart(String site, Machine machine) {
+    if (!isDefined(site, machine)) {
+      return truth.users().hasUnmarked(machine);
+    }
+    boolean lacksDisk =
+        machine.claims().stream()
+            .map(claim -> world.disk(machine, claim))
+            .anyMatch(disk -> world.layout().nodes(site).stream().noneMatch(disk::isGoodOn));
+    return world
+            .at(site)
+            .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+            .filter(vm -> !WriteRules.halted(vm))
+            .isPresent()
+        && (lacksDisk || world.kubeVirt(site).guest(machine).filter(Guest::isOff).isPresent());
   }
 
   private void stopped(Group group, Change change) {

@@ -20,8 +20,7 @@ public enum Excuse {
   OWNERSHIP_DELETED("Deleting a GroupOwnership can start a VM twice"),
   CLOCK_AHEAD("The clocks of the control plane and Kafka must agree"),
   POWER_CONTESTED("Another tool keeps stopping a VM"),
-  DEPENDENCY_DELETED("The boot order depends on the other VMs"),
-  DEPENDENCY_BLOCKED("The boot order depends on the other VMs"),
+
   LOCKED_AFTER_DRY_RUN("A dry run reserves nothing");
 
   private final String heading;

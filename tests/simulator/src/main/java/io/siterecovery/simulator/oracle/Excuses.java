@@ -14,7 +14,6 @@ import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -181,28 +180,6 @@ record Excuses(World world, StoredState truth) {
                     && finding.path("details").toString().contains(machine.name()));
     return when(
         truth.users().switches(machine, site) > RESTARTS && isReported, Excuse.POWER_CONTESTED);
-  }
-
-  Optional<Excuse> dependencyDeleted(Machine dependency, String site) {
-    return when(
-        truth.users().hasUnmarked(dependency) && vm(dependency, site).isEmpty(),
-        Excuse.DEPENDENCY_DELETED);
-  }
-
-  /**
-   * A VM that must start first has a guest that takes minutes to shut down. Or it has been started,
-   * but its disks have a fault or its old VMI is on a dead node.
-   */
-  Optional<Excuse> dependencyBlocked(
-      Group group, Machine machine, String target, Predicate<Machine> cannotStart) {
-    return when(
-        group.machines().stream()
-            .filter(machine::comesAfter)
-            .filter(first -> world.kubeVirt(target).guest(first).filter(Guest::isRunning).isEmpty())
-            .anyMatch(first ->
-                world.guests(first).anyMatch(guest -> guest.isStubborn() && !guest.isOff())
-                    || (isOnAndUnfenced(first, target) && cannotStart.test(first))),
-        Excuse.DEPENDENCY_BLOCKED);
   }
 
   /** The group has not had to fail over, and the lost site has taken a disk's quorum with it. */

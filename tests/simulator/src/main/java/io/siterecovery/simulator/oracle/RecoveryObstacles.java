@@ -37,11 +37,6 @@ record RecoveryObstacles(
   /** Obstacles that end automatically. The lost site does not return before that. */
   static final Set<String> PASSING = Set.of(NOT_NOTICED, STARTING_UP);
 
-  /** Whether the VM's disks have a fault, or its old VMI is on a dead node. */
-  boolean cannotStart(Machine machine) {
-    return disks(machine).isPresent() || hasDiedAtTarget(machine);
-  }
-
   boolean runs(Machine machine) {
     return world.kubeVirt(target).guest(machine).filter(Guest::isRunning).isPresent();
   }
@@ -185,16 +180,26 @@ record RecoveryObstacles(
   }
 
   /**
-   * A VM does not wait for VMs that cannot run, but it does wait for those that are booting or wait
-   * themselves.
+   * A VM does not wait for VMs that are known to be unable to run. It does wait for those that are
+   * booting, wait themselves, or are only delayed.
    */
   private Optional<String> waits(Group group, Machine machine) {
     return group.machines().stream()
         .filter(machine::comesAfter)
-        .filter(m -> runs(m) || fault(group, m).isEmpty())
+        .filter(m -> runs(m) || fault(group, m).isEmpty() || isDelayed(group, m))
         .filter(m -> world.kubeVirt(target).guest(m).filter(Guest::isReady).isEmpty())
         .findFirst()
         .map(m -> "it starts after " + m);
+  }
+
+  /** Its obstacle ends automatically, or is a node whose death Kubernetes has not noticed yet. */
+  private boolean isDelayed(Group group, Machine machine) {
+    Optional<String> disks = disks(machine);
+    return !truth.isLeftBehind(group, machine)
+        && (world.guests(machine).anyMatch(guest -> guest.isStubborn() && !guest.isOff())
+            || disks.filter(PASSING::contains).isPresent()
+            || ((disks.isPresent() || hasDiedAtTarget(machine))
+                && world.layout().nodes(target).stream().anyMatch(world.hosts()::isOffButReady)));
   }
 
   /** A Failover that a user creates at a site reaches the quorum cluster later, as a copy. */

@@ -293,7 +293,7 @@ public final class RescueRules {
     long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
     if (time.getAsLong() - since > SOON) {
       found.unless(
-          whyNotStarted(group, machine)
+          whyNotStarted(machine)
               .or(() -> survivorsCutOff(machine, lastStatusMessage(group)))
               .or(() -> truth.excuses().lostItsActiveSite(group))
               .or(() ->
@@ -325,7 +325,7 @@ public final class RescueRules {
     }
     if (ableSince < since && time.getAsLong() - since > AT_ONCE && !started.contains(machine)) {
       found.unless(
-          whyNotStarted(group, machine),
+          whyNotStarted(machine),
           "VmsStartPromptly",
           "%s was transferred to %s %d s ago, but %s has not been started"
               .formatted(
@@ -341,12 +341,11 @@ public final class RescueRules {
         .or(() -> excuses.outdatedSurvivorCutOff(machine, target, message).filter(_ -> !wasCalm));
   }
 
-  private Optional<Excuse> whyNotStarted(Group group, Machine machine) {
+  private Optional<Excuse> whyNotStarted(Machine machine) {
     Excuses excuses = truth.excuses();
     return excuses
         .tokenMissing(machine, target)
-        .or(() -> excuses.addedAfterFencing(machine, target))
-        .or(() -> excuses.dependencyBlocked(group, machine, target, obstacles()::cannotStart));
+        .or(() -> excuses.addedAfterFencing(machine, target));
   }
 
   private RecoveryObstacles obstacles() {

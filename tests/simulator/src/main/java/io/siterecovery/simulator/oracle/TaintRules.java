@@ -6,6 +6,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
+import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.ObjectKey;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * OnlyRecordedUntaints: the control plane removes only DRBD's taint from a node, only for a
@@ -58,6 +60,20 @@ final class TaintRules {
     }
     String node = change.key().name();
     String who = change.author().who();
+    if (before != null
+        && now != null
+        && withoutRelease(before).equals(withoutRelease(now))
+        && !before
+            .annotation(ApiGroups.DRBD_RELEASE)
+            .equals(now.annotation(ApiGroups.DRBD_RELEASE))) {
+      Stream.of(now.annotation(ApiGroups.DRBD_RELEASE).split(",", -1))
+          .filter(disk ->
+              !before.annotation(ApiGroups.DRBD_RELEASE).contains(disk)
+                  && !mayRelease(disk, change))
+          .forEach(disk ->
+              found.accept("OnlyRecordedUntaints", who + " released " + disk + " on " + node));
+      return;
+    }
     if (before == null || now == null || !rest(before).equals(rest(now))) {
       found.accept("OnlyRecordedUntaints", who + " changed more than the DRBD taint on " + node);
       return;
@@ -77,6 +93,40 @@ final class TaintRules {
             + node
             + ": "
             + (refusals.isEmpty() ? "no Failover recorded the removal" : refusals));
+  }
+
+  /** A user has forced the disk's group to this site, and no replica that runs there is newer. */
+  private boolean mayRelease(String resource, Change change) {
+    String site = change.server().name();
+    DrbdResource disk = world.resources().get(resource);
+    if (disk == null
+        || disk.replicas().stream()
+            .anyMatch(other ->
+                other.site().equals(site)
+                    && other.isUp()
+                    && other.content() > disk.on(change.key().name()).content())) {
+      return false;
+    }
+    return world.layout().groups().stream()
+        .filter(group ->
+            group.machines().stream()
+                .anyMatch(
+                    vm -> vm.claims().stream().anyMatch(pvc -> world.disk(vm, pvc).equals(disk))))
+        .anyMatch(group ->
+            world
+                .at(World.QUORUM)
+                .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
+                .anyMatch(f ->
+                    f.text("spec", "protectionGroup").equals(group.name())
+                        && f.text("spec", "targetCluster").equals(site)
+                        && f.at("spec", "force").asBoolean()));
+  }
+
+  private static JsonNode withoutRelease(Stored node) {
+    ObjectNode tree = node.tree().deepCopy();
+    tree.withObject("/metadata").remove(List.of("resourceVersion", "generation"));
+    tree.withObject("/metadata/annotations").remove(ApiGroups.DRBD_RELEASE);
+    return tree;
   }
 
   private void recordToken(Change change) {

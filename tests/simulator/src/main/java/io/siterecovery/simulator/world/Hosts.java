@@ -1,6 +1,7 @@
 package io.siterecovery.simulator.world;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.common.OutOfService;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -190,6 +191,16 @@ public final class Hosts {
 
   public boolean isOn(String node) {
     return !off.contains(node);
+  }
+
+  /** Whether the node controller has yet to notice that the node is off. */
+  public boolean isOffButReady(String node) {
+    return !isOn(node)
+        && world
+            .at(world.layout().siteOf(node))
+            .get(new ObjectKey(ResourceKind.NODE, "", node))
+            .filter(stored -> OutOfService.isReady(stored.tree()))
+            .isPresent();
   }
 
   private Agent agent(String node) {

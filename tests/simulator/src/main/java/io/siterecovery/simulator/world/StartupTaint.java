@@ -38,6 +38,7 @@ final class StartupTaint {
   private Set<String> warnedOf = Set.of();
   private boolean stopped;
   private boolean closed = true;
+  private boolean isFirstRead = true;
 
   /**
    * @param longestWait when a planted bug releases the node
@@ -93,6 +94,7 @@ final class StartupTaint {
     readiness.release(released);
     DesiredState desired = readiness.decide(events.now());
     server.update(Author.SYSTEM, key, tree -> write(tree, desired, released.contains("*")));
+    isFirstRead = false;
     desired.primaries().ifPresent(names -> world.hosts().recordPrimaries(node, names));
     desired
         .warning()
@@ -151,7 +153,9 @@ final class StartupTaint {
     boolean gaveUp =
         longestWait.filter(wait -> !events.now().isBefore(started.plus(wait))).isPresent();
     String manual = server.get(key).orElseThrow().annotation(ApiGroups.DRBD_RELEASE);
-    return gaveUp || manual.contains(boot) ? Set.of("*") : Set.of();
+    return gaveUp || manual.contains(boot)
+        ? Set.of("*")
+        : isFirstRead ? Set.of() : Set.copyOf(List.of(manual.split(",", -1)));
   }
 
   private void write(ObjectNode tree, DesiredState desired, boolean isReleased) {
@@ -160,8 +164,14 @@ final class StartupTaint {
     if (desired.tainted()) {
       taints.addObject().put("key", ApiGroups.NODE_NOT_READY).put("effect", "NoSchedule");
     }
+    ObjectNode annotations = tree.withObject("/metadata/annotations");
+    desired
+        .primaries()
+        .ifPresent(names -> annotations.put(ApiGroups.DRBD_PRIMARIES, String.join(",", names)));
     if (isReleased) {
-      tree.withObject("/metadata/annotations").put(ApiGroups.DRBD_RELEASE, boot);
+      annotations.put(ApiGroups.DRBD_RELEASE, boot);
+    } else {
+      annotations.remove(ApiGroups.DRBD_RELEASE);
     }
   }
 }

@@ -150,7 +150,7 @@ public record Member(
     return switch (power()) {
       case UP -> halted() ? Power.BETWEEN : Power.UP;
       case DOWN -> PowerSwitch.mayStartByRequest(site, this) ? Power.BETWEEN : Power.DOWN;
-      case BETWEEN -> Power.BETWEEN;
+      case BETWEEN, UNKNOWN -> Power.BETWEEN;
     };
   }
 

@@ -1,15 +1,19 @@
 package io.siterecovery.failover.core.group.power;
 
+import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Remains;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.network.IncludedResources;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
+import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.model.ProtectionGroupSpec;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Reduces the observation of a group to what FailoverPolicy waits for at each site. */
 public record Sides(GroupObservation observed) {
@@ -40,6 +45,7 @@ public record Sides(GroupObservation observed) {
             .sorted()
             .toList();
     IdleVms resting = new IdleVms(observed);
+    NodeVerdicts nodes = observed.replication().verdicts(observed.now());
     return new Side(
         site.known(),
         site.members().stream()
@@ -48,12 +54,12 @@ public record Sides(GroupObservation observed) {
                 new Vm(
                     m.name(),
                     m.vm().isPresent(),
-                    misplaced.includes(site, m) ? Power.DOWN : m.effectivePower(site),
+                    misplaced.includes(site, m) ? Power.DOWN : power(site, m, nodes),
                     m.fencingToken(),
                     site.fencedBy(m.name()),
                     waiting.shown(m.name()),
                     Optional.ofNullable(timeouts.get(m.name())),
-                    new Remains(m.hosts(), m.halted(), m.problem()),
+                    new Remains(m.hosts(), m.halted(), m.problem(), down(m, nodes)),
                     resting.isIntentionallyStopped(site, m),
                     m.disks().stream().filter(d -> d.pvc().isEmpty()).map(d -> d.claim()).toList()))
             .toList(),
@@ -63,6 +69,24 @@ public record Sides(GroupObservation observed) {
         site.closedNodes(),
         missingPolicies(site.cluster()),
         observed.restrictions().pending().outside(site.cluster()));
+  }
+
+  /** KubeVirt shows a guest as running for minutes after its node has died. */
+  private static Power power(Site site, Member member, NodeVerdicts nodes) {
+    Power power = member.effectivePower(site);
+    boolean isOnDownNode =
+        member
+            .instance()
+            .map(VirtualMachineInstanceFact::node)
+            .filter(node -> nodes.of(node).isDown())
+            .isPresent();
+    return power == Power.UP && isOnDownNode ? Power.UNKNOWN : power;
+  }
+
+  private static Map<String, NodeVerdict> down(Member member, NodeVerdicts nodes) {
+    return member.hosts().stream()
+        .filter(node -> nodes.of(node).isDown())
+        .collect(Collectors.toMap(node -> node, nodes::of));
   }
 
   /** The network policies that the group has at the other site, and lacks at this one. */

@@ -277,13 +277,7 @@ final class SiteActions {
 
   private Set<String> staysOff(Site site) {
     Set<String> off = new TreeSet<>(observed.notRecoveredAt(site.cluster()));
-    // VMs that are missing here cannot be synced from an unreachable site, so no VM waits for
-    // them.
-    if (observed.sites().stream().anyMatch(other -> !other.known())) {
-      site.members().stream()
-          .filter(member -> member.vm().isEmpty())
-          .forEach(member -> off.add(member.name()));
-    }
+    off.addAll(new BlockedVms(observed, site).all());
     site.members().stream()
         .filter(member -> idle.includes(site, member))
         .forEach(member -> off.add(member.name()));

@@ -9,7 +9,8 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.group.model.Problem;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.replication.LostHosts;
+import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.replication.NodeVerdicts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,11 +37,12 @@ public final class StuckVms {
 
   public static StopObstacles of(
       GroupObservation observed, ClusterId target, Predicate<Problem> excused) {
+    NodeVerdicts verdicts = observed.replication().verdicts(observed.now());
     Map<String, Set<String>> hosts = new TreeMap<>();
     List<String> attachments =
         observed.sites().stream()
             .filter(site -> !site.cluster().equals(target) && site.known())
-            .flatMap(site -> of(observed, site, target, hosts))
+            .flatMap(site -> of(observed, site, verdicts.unreachableAt(site.cluster()), hosts))
             .toList();
     List<String> locked =
         observed.sites().stream()
@@ -63,11 +65,9 @@ public final class StuckVms {
                 .filter(command -> !command.agentCanRun() || command.hasFailed())
                 .toList(),
         !hosts.isEmpty()
-            && LostHosts.areConfirmedLost(observed.replication(), hosts.keySet(), observed.now()),
+            && hosts.keySet().stream().map(verdicts::of).noneMatch(NodeVerdict::isLate),
         hosts.keySet().stream()
-            .filter(node ->
-                observed.replication().ready().contains(node)
-                    || observed.replication().isConnectedTo(node, observed.now()))
+            .filter(node -> verdicts.of(node).showsLife())
             .collect(Collectors.toSet()));
   }
 
@@ -76,8 +76,7 @@ public final class StuckVms {
    * @return VolumeAttachments that will not go away
    */
   private static Stream<String> of(
-      GroupObservation observed, Site site, ClusterId target, Map<String, Set<String>> hosts) {
-    Set<String> lost = LostHosts.of(observed.replication(), site.cluster(), target, observed.now());
+      GroupObservation observed, Site site, Set<String> lost, Map<String, Set<String>> hosts) {
     for (Member member : site.members()) {
       member.hosts().stream()
           .filter(lost::contains)

@@ -3,13 +3,12 @@ package io.siterecovery.failover.core.group.status;
 import io.siterecovery.common.OutOfService;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.repair.RefusedLinks;
-import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.status.DownNode;
 import io.siterecovery.model.Availability;
@@ -25,24 +24,22 @@ import java.util.TreeSet;
  * Finds the nodes that are down at a site whose API server is reachable.
  *
  * <p>Kubernetes takes up to 50 seconds to mark a dead node as not ready, which is too late to page
- * someone within a minute. So a node is suspected as soon as its agent is silent and DRBD has lost
- * a connection to it, unless any disk of the deployment is still connected to it. A link that was
- * down before is no evidence. The node is confirmed once Kubernetes agrees. Neither shows that it
- * is off: it may only be cut off. This is for the status, and no failover relies on it.
+ * someone within a minute. So a node is also reported while it is only suspected.
  */
 final class DownNodes {
 
   private final GroupObservation observed;
-  private final Map<ClusterId, Set<String>> bySite = new HashMap<>();
+  private final NodeVerdicts verdicts;
 
   DownNodes(GroupObservation observed) {
     this.observed = observed;
+    this.verdicts = observed.replication().verdicts(observed.now());
   }
 
   /** The node that is confirmed to be down, and on which KubeVirt still shows the VM. */
   Optional<String> hostOf(Site site, Member member) {
-    return at(site).stream()
-        .filter(node -> isConfirmed(site, node) && isOn(member, node))
+    return member.guestHosts().stream()
+        .filter(node -> site.known() && verdicts.of(node).isDead() && isOn(member, node))
         .findFirst();
   }
 
@@ -88,7 +85,7 @@ final class DownNodes {
    */
   List<Replication.Host> drained() {
     return observed.replication().unreportedPeers().stream()
-        .filter(host -> host.isAliveAt(observed.now()))
+        .filter(host -> verdicts.of(host.node()) == NodeVerdict.REPORTING)
         .filter(host ->
             observed
                 .site(host.cluster())
@@ -126,7 +123,7 @@ final class DownNodes {
     return new DownNode(
         node,
         site.cluster().name(),
-        isConfirmed(site, node),
+        verdicts.of(node).isDead(),
         hasReplica(node, observed.replication()),
         isOfLinstor(site),
         vms.stream().map(Member::name).toList(),
@@ -152,47 +149,14 @@ final class DownNodes {
   }
 
   private Set<String> at(Site site) {
-    return site.known() ? bySite.computeIfAbsent(site.cluster(), _ -> find(site)) : Set.of();
-  }
-
-  private Set<String> find(Site site) {
-    Set<String> silent = new TreeSet<>();
-    site.members().forEach(member -> silent.addAll(member.guestHosts()));
-    silent.remove("");
-    observed
-        .replication()
-        .hosts()
-        .filter(host -> host.cluster().equals(site.cluster()))
-        .forEach(host -> {
-          if (host.heartbeat() instanceof Replication.Heartbeat.Received last
-              && Freshness.REPORT.isAlive(last.appendedAt(), observed.now())) {
-            silent.remove(host.node());
-          } else {
-            silent.add(host.node());
-          }
-        });
-    silent.removeIf(node ->
-        observed.replication().isConnectedTo(node, observed.now())
-            || !(isConfirmed(site, node) || hasLostLink(node)));
-    return silent;
-  }
-
-  /** Whether a peer is trying to restore a link that worked for as long as the node reported. */
-  private boolean hasLostLink(String node) {
-    return observed.replication().reports().stream()
-        .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
-        .filter(report ->
-            report.state().peers().stream()
-                .anyMatch(peer ->
-                    peer.name().equals(node) && !peer.connection().is(ConnectionState.STAND_ALONE)))
-        .anyMatch(report ->
-            observed.replication().reportsOf(report.state().resource()).stream()
-                .filter(last -> last.node().equals(node))
-                .allMatch(last -> last.isConnectedTo(report.node())));
-  }
-
-  private static boolean isConfirmed(Site site, String node) {
-    NodeFact fact = site.nodes().byName().get(node);
-    return fact == null ? !site.nodes().byName().isEmpty() : !fact.ready();
+    if (!site.known()) {
+      return Set.of();
+    }
+    Set<String> down = new TreeSet<>(verdicts.at(site.cluster(), NodeVerdict::isDown));
+    site.members().stream()
+        .flatMap(member -> member.guestHosts().stream())
+        .filter(node -> verdicts.of(node).isDown())
+        .forEach(down::add);
+    return down;
   }
 }

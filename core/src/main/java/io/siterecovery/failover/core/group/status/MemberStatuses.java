@@ -98,7 +98,7 @@ final class MemberStatuses {
             : switch (member.power()) {
               case UP -> "Running";
               case DOWN -> waiting.has(member) ? "Waiting" : "Stopped";
-              case BETWEEN -> member.vm().get().halted() ? "Stopping" : "Starting";
+              case BETWEEN, UNKNOWN -> member.vm().get().halted() ? "Stopping" : "Starting";
             };
     List<VolumeStatus> volumes =
         replication.volumes(site.cluster(), member.name(), old).stream()
@@ -173,7 +173,7 @@ final class MemberStatuses {
   private static boolean isInProgress(Member member, VirtualMachineFact vm) {
     return switch (member.power()) {
       case UP -> false;
-      case BETWEEN -> true;
+      case BETWEEN, UNKNOWN -> true;
       case DOWN -> !vm.halted();
     };
   }

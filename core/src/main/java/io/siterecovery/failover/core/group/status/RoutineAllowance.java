@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group.status;
 
-import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
@@ -9,6 +8,7 @@ import io.siterecovery.failover.core.group.model.RoutineTask;
 import io.siterecovery.failover.core.group.model.RoutineTask.Kind;
 import io.siterecovery.failover.core.group.model.RoutineWork;
 import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.NodeVerdict;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
@@ -125,17 +125,10 @@ final class RoutineAllowance {
         .toList();
   }
 
-  /** When an agent last reported, if both Kubernetes and DRBD show that its node works. */
+  /** When an agent last reported, if the rest of its node works. */
   private Optional<Instant> restartOf(Replication.Host host) {
-    boolean isReady =
-        observed
-            .site(host.cluster())
-            .filter(GroupObservation.Site::known)
-            .map(site -> site.nodes().byName().get(host.node()))
-            .filter(NodeFact::ready)
-            .isPresent();
-    return isReady
-            && observed.replication().isConnectedTo(host.node(), observed.now())
+    NodeVerdict verdict = observed.replication().verdicts(observed.now()).of(host.node());
+    return (verdict == NodeVerdict.REPORTING || verdict == NodeVerdict.AGENT_DOWN)
             && host.heartbeat() instanceof Heartbeat.Received last
             && last.moduleLoaded()
         ? (last.complete() ? Optional.of(last.appendedAt()) : last.reloadingSince())
