@@ -416,7 +416,7 @@ spec:
                           type: string
                           maxLength: 253
                         reason:
-                          description: "Different: one disk was still replicating after another had stopped. NotGuaranteed: the disks replicate asynchronously. Unknown: the node agents did not report when a disk stopped replicating."
+                          description: "Different: one disk received writes, or was still replicating, after another had stopped. NotGuaranteed: the disks replicate asynchronously. Unknown: the node agents did not see the last writes of a disk."
                           type: string
                           enum:
                           - Different
@@ -438,6 +438,31 @@ spec:
                     description: "Time of the snapshot from which spec.fromSnapshot starts a VM. Its later writes are lost, and nothing is measured."
                     type: string
                     format: date-time
+                  caveats:
+                    description: "Writes that a VM may lack for a reason of its own. The verdict covers only this failover, so these can accompany NoLoss."
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name:
+                          description: Name of the VM.
+                          type: string
+                          maxLength: 253
+                        reason:
+                          description: "EarlierCrash: a node crashed while it replicated the VM's disks asynchronously. ReplicaMayBeOlder: the target's replicas are not connected, and nothing shows that the VM starts from the newest."
+                          type: string
+                          enum:
+                          - EarlierCrash
+                          - ReplicaMayBeOlder
+                        message:
+                          description: The disks and nodes concerned.
+                          type: string
+                          maxLength: 1024
+                      required:
+                      - name
+                      - reason
+                      - message
+                    maxItems: 512
                 required:
                 - verdict
               operation:

@@ -619,6 +619,10 @@ components:
                   allowTwoPrimaries: false
                   inSync: false
                   lastInSyncAt: "2026-11-20T22:49:58.102750Z"
+                  interruption:
+                    at: "2026-11-20T22:50:09.102750Z"
+                    lastWriteAfter: "2026-11-20T22:49:58.102750Z"
+                    lastWriteBy: "2026-11-20T22:50:03.102750Z"
                 - name: "charlie"
                   nodeId: 2
                   connection: "Connected"
@@ -633,6 +637,8 @@ components:
                 quorum: "majority"
                 onNoQuorum: "suspend-io"
               quorumWithoutPeer: false
+              bootId: "5f0c1b7e-3a52-4d1e-9c47-0b6f2d8e91a4"
+              crashedBefore: "2026-11-20T22:41:12.500Z"
     io.siterecovery.drbd-agents.alive.v1:
       name: "io.siterecovery.drbd-agents.alive.v1"
       summary: "The latest heartbeat of every agent in one cluster, published once per second."
@@ -1581,6 +1587,13 @@ components:
           description: "Whether quorum may come from a forced promotion. True if, in this stream, the node regained quorum without a majority of replicas connected, and no majority has connected since. False if a majority was observed and that has not happened since. Absent if unknown"
         lastAction:
           $ref: "#/components/schemas/DrbdActionResult"
+        bootId:
+          type: "string"
+          description: "Identifies this boot of the node; absent if it is unknown"
+        crashedBefore:
+          type: "string"
+          format: "date-time"
+          description: "Set if an earlier boot ended while the node was Primary and replicated asynchronously, so that acknowledged writes may have been lost. The time at which the agent found that out (node clock). Absent again once the other site has been Primary"
     Volume:
       type: "object"
       description: "A local volume."
@@ -1775,6 +1788,9 @@ components:
         tiebreaker:
           type: "boolean"
           description: "peer-tiebreaker as configured: false if a diskless peer does not count towards quorum; absent if DRBD did not report it"
+        interruption:
+          $ref: "#/components/schemas/Interruption"
+          description: "Absent while writes cross this connection, and if this stream has never observed them doing so"
     Generation:
       type: "object"
       description: "Identifies the data of a node's volume relative to one disconnected peer. The role bit of the UUIDs is cleared."
@@ -1833,6 +1849,26 @@ components:
           type: "string"
           format: "date-time"
           description: "Timestamp from the node's clock"
+    Interruption:
+      type: "object"
+      description: "When a connection stopped carrying writes, and when the last write was received from the peer or confirmed by it. If the stream observed no write, both bounds are the time at which it first observed the connection working."
+      required:
+        - "at"
+        - "lastWriteAfter"
+        - "lastWriteBy"
+      properties:
+        at:
+          type: "string"
+          format: "date-time"
+          description: "When DRBD noticed the interruption (node clock)"
+        lastWriteAfter:
+          type: "string"
+          format: "date-time"
+          description: "The last reading of DRBD's counters that did not yet include the last write (node clock)"
+        lastWriteBy:
+          type: "string"
+          format: "date-time"
+          description: "The first reading that included it (node clock)"
     io.siterecovery.drbd-agents.alive.v1:
       title: "io.siterecovery.drbd-agents.alive.v1"
       type: "object"

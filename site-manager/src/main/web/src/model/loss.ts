@@ -20,6 +20,7 @@ export interface Loss {
   measuredAt?: string;
   snapshotTime?: string;
   diskMismatches?: { name: string; message: string }[];
+  caveats?: { name: string; reason: string; message: string }[];
 }
 
 /** `status.dataAtRisk` of a group. If it is unknown, `bytes` is only what was measured so far. */
@@ -86,7 +87,7 @@ function statement(loss: Loss, today: number, scope: string): string {
 
 /** The same without times of day, for a table. */
 export const briefLossText = (loss: Loss | undefined): string =>
-  `${briefAmount(loss)}${loss?.diskMismatches?.length ? '; disks may not match' : ''}`;
+  `${briefAmount(loss)}${loss?.diskMismatches?.length ? '; disks may not match' : ''}${loss?.caveats?.length ? '; other writes may be missing' : ''}`;
 
 function briefAmount(loss: Loss | undefined): string {
   if (loss?.snapshotTime) return 'the writes since a snapshot';
@@ -105,6 +106,11 @@ interface Outcome {
   vms: { state: string; forecast?: { outcome: string; disksLeftBehind?: string[] } }[];
 }
 
+function caveat(loss: Loss, reason: string, predicate: string): string {
+  const names = (loss.caveats ?? []).filter((vm) => vm.reason === reason).map((vm) => vm.name);
+  return names.length ? `; ${someOf(names)} ${predicate}` : '';
+}
+
 /** A time on another day than that of the request has its date. A figure says nothing about VMs that are not recovered. */
 export function lossText({ loss, requestedAt, vms }: Outcome): string {
   const scope = vms.some((vm) => (vm.forecast ? vm.forecast.outcome === 'Blocked' : vm.state === 'LeftBehind'))
@@ -115,7 +121,10 @@ export function lossText({ loss, requestedAt, vms }: Outcome): string {
   const disks = vms.flatMap((vm) => vm.forecast?.disksLeftBehind ?? []);
   const names = (loss.diskMismatches ?? []).map((vm) => vm.name);
   const mismatches = names.length ? `; the disks of ${someOf(names)} may be from different times` : '';
-  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? measured : ''}${mismatches}${disks.length ? `, but these disks stay behind: ${disks.join(', ')}` : ''}`;
+  const caveats =
+    caveat(loss, 'ReplicaMayBeOlder', 'may start from an older replica') +
+    caveat(loss, 'EarlierCrash', 'may have lost writes in an earlier crash');
+  return `${statement(loss, requestedAt, scope)}${loss.measuredAt ? measured : ''}${mismatches}${caveats}${disks.length ? `, but these disks stay behind: ${disks.join(', ')}` : ''}`;
 }
 
 const asLoss = ({ bytes, since, lastContact }: Risk): Loss => ({

@@ -1,6 +1,7 @@
 package io.siterecovery.agent;
 
 import io.siterecovery.agent.core.CounterThrottle;
+import io.siterecovery.agent.core.CrashMemory;
 import io.siterecovery.agent.core.HeartbeatSchedule;
 import io.siterecovery.agent.core.NodeView;
 import io.siterecovery.agent.core.RestartDelay;
@@ -47,6 +48,7 @@ public final class DrbdAgent implements AutoCloseable {
   private final StreamSupervisor supervisor;
   private final StatisticsPoller poller;
   private final CounterThrottle throttle = new CounterThrottle();
+  private final CrashMemory crashes;
   private final StatePublisher publisher;
   private final HeartbeatSchedule heartbeats;
   private final RemovedNodeCleaner goneNodes;
@@ -66,6 +68,7 @@ public final class DrbdAgent implements AutoCloseable {
 
   public DrbdAgent(AgentConfig config) {
     this.config = config;
+    this.crashes = new CrashMemory(config.bootId());
     this.loop = new AgentLoop("drbd-agent-" + config.node(), this::failed);
     this.commands = new CommandRunner("drbd-commands-" + config.node(), loop);
     this.topic = new SiteTopic(config);
@@ -167,6 +170,7 @@ public final class DrbdAgent implements AutoCloseable {
       case TopicHistory.Result.Read(var nodes, var ownStates) -> {
         if (awaitsHistory) {
           supervisor.view().inherit(ownStates);
+          crashes.inherit(ownStates, Instant.now());
         }
         TopicHistory.NodeRecords own = nodes.get(config.node());
         Set<String> gone =
@@ -242,6 +246,10 @@ public final class DrbdAgent implements AutoCloseable {
     publisher.send();
     guardSoon();
     poller.watch(changes.demoted());
+    if (changes.interrupted()) {
+      // Separates the writes that other disks get from now on from those that they had before.
+      poller.pollSoon();
+    }
     generations.poll(view);
     if (changes.reconfigured()) {
       poller.options();
@@ -257,7 +265,8 @@ public final class DrbdAgent implements AutoCloseable {
     publisher.send();
   }
 
-  private void put(String resource, Optional<DrbdResourceState> state) {
+  private void put(String resource, Optional<DrbdResourceState> observed) {
+    Optional<DrbdResourceState> state = observed.map(crashes::on);
     publisher.put(resource, actions.isPresent() ? actions.get().observed(resource, state) : state);
   }
 

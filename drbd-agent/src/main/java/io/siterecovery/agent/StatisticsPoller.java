@@ -36,6 +36,8 @@ final class StatisticsPoller {
   private final DemotionWatch demotions = new DemotionWatch();
 
   private @Nullable Instant asked;
+  private Instant lastAsked = Instant.EPOCH;
+  private boolean pollPlanned;
   private boolean dumpRunning;
   private boolean settlingPlanned;
   private boolean optionsPlanned;
@@ -85,13 +87,29 @@ final class StatisticsPoller {
       return;
     }
     if (asked != null && asked.plus(ANSWERED).isBefore(now)) {
-      view.sampled(asked);
+      view.sampled(lastAsked.plus(ANSWERED).isBefore(now) ? lastAsked : asked);
       asked = null;
     }
     if (asked == null) {
       asked = now;
     }
+    lastAsked = now;
     supervisor.stream().ifPresent(EventStream::askForStatistics);
+  }
+
+  /** Polls at once. When many links fail together, further requests share one later poll. */
+  void pollSoon() {
+    if (lastAsked.plus(SETTLING).isBefore(Instant.now())) {
+      pollStatistics();
+    } else if (!pollPlanned) {
+      pollPlanned = true;
+      loop.later(
+          SETTLING,
+          () -> {
+            pollPlanned = false;
+            pollStatistics();
+          });
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package io.siterecovery.model;
 import io.siterecovery.model.FailoverStatus.DataLoss;
 import io.siterecovery.model.FailoverStatus.DiskMismatch;
 import io.siterecovery.model.FailoverStatus.LastContact;
+import io.siterecovery.model.FailoverStatus.LossCaveat;
 import io.siterecovery.model.FailoverStatus.MemberProgress;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import java.time.Duration;
@@ -79,18 +80,35 @@ public final class DataLossText {
         + (mismatches(loss).isEmpty()
             ? ""
             : "; the disks of %s may be from different times"
-                .formatted(UserText.names(mismatches(loss), DiskMismatch::name)));
+                .formatted(UserText.names(mismatches(loss), DiskMismatch::name)))
+        + caveat(loss, LossCaveat.REPLICA_MAY_BE_OLDER, "; %s may start from an older replica")
+        + caveat(loss, LossCaveat.EARLIER_CRASH, "; %s may have lost writes in an earlier crash");
   }
 
-  /** The loss of a failover, followed by a sentence about each VM whose disks may not match. */
-  public static String detailed(FailoverStatus status) {
+  private static String caveat(DataLoss loss, String reason, String format) {
+    List<LossCaveat> vms = caveats(loss).filter(one -> one.reason().equals(reason)).toList();
+    return vms.isEmpty() ? "" : format.replace("%s", UserText.names(vms, LossCaveat::name));
+  }
+
+  private static Stream<LossCaveat> caveats(@Nullable DataLoss loss) {
+    return loss == null || loss.caveats() == null ? Stream.empty() : loss.caveats().stream();
+  }
+
+  /** A sentence about each VM whose disks may not match, and about each caveat. */
+  public static List<String> warnings(@Nullable DataLoss loss) {
     return Stream.concat(
-            Stream.of(of(status)),
-            mismatches(status.dataLoss()).stream().map(DiskMismatch::message))
+            mismatches(loss).stream().map(DiskMismatch::message),
+            caveats(loss).map(LossCaveat::message))
+        .toList();
+  }
+
+  /** The loss of a failover, followed by its warnings. */
+  public static String detailed(FailoverStatus status) {
+    return Stream.concat(Stream.of(of(status)), warnings(status.dataLoss()).stream())
         .collect(Collectors.joining(". "));
   }
 
-  public static List<DiskMismatch> mismatches(@Nullable DataLoss loss) {
+  private static List<DiskMismatch> mismatches(@Nullable DataLoss loss) {
     return loss == null || loss.diskMismatches() == null ? List.of() : loss.diskMismatches();
   }
 
@@ -128,7 +146,9 @@ public final class DataLossText {
     if (loss == null) {
       return "unknown";
     }
-    return briefAmount(loss) + (mismatches(loss).isEmpty() ? "" : "; disks may not match");
+    return briefAmount(loss)
+        + (mismatches(loss).isEmpty() ? "" : "; disks may not match")
+        + (caveats(loss).findAny().isEmpty() ? "" : "; other writes may be missing");
   }
 
   private static String briefAmount(DataLoss loss) {

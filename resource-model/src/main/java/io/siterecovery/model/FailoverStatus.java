@@ -229,7 +229,12 @@ public record FailoverStatus(
           @Nullable List<DiskMismatch> diskMismatches,
       @Schema(
               "Time of the snapshot from which spec.fromSnapshot starts a VM. Its later writes are lost, and nothing is measured.")
-          @Nullable Instant snapshotTime) {
+          @Nullable Instant snapshotTime,
+      @Schema(
+              value =
+                  "Writes that a VM may lack for a reason of its own. The verdict covers only this failover, so these can accompany NoLoss.",
+              maxItems = 2 * Names.MEMBERS)
+          @Nullable List<LossCaveat> caveats) {
 
     public static final String PENDING = "Pending";
     public static final String MEASURED = "Measured";
@@ -242,7 +247,7 @@ public record FailoverStatus(
       @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
       @Schema(
               value =
-                  "Different: one disk was still replicating after another had stopped. NotGuaranteed: the disks replicate asynchronously. Unknown: the node agents did not report when a disk stopped replicating.",
+                  "Different: one disk received writes, or was still replicating, after another had stopped. NotGuaranteed: the disks replicate asynchronously. Unknown: the node agents did not see the last writes of a disk.",
               words = {DiskMismatch.DIFFERENT, DiskMismatch.NOT_GUARANTEED, DiskMismatch.UNKNOWN})
           String reason,
       @Schema(
@@ -254,6 +259,21 @@ public record FailoverStatus(
     public static final String NOT_GUARANTEED = "NotGuaranteed";
     public static final String UNKNOWN = "Unknown";
     public static final int MAX_MESSAGE = 1024;
+  }
+
+  /** A reason why a VM may lack writes, which the amount of the loss does not show. */
+  public record LossCaveat(
+      @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
+      @Schema(
+              value =
+                  "EarlierCrash: a node crashed while it replicated the VM's disks asynchronously. ReplicaMayBeOlder: the target's replicas are not connected, and nothing shows that the VM starts from the newest.",
+              words = {LossCaveat.EARLIER_CRASH, LossCaveat.REPLICA_MAY_BE_OLDER})
+          String reason,
+      @Schema(value = "The disks and nodes concerned.", maxLength = DiskMismatch.MAX_MESSAGE)
+          String message) {
+
+    public static final String EARLIER_CRASH = "EarlierCrash";
+    public static final String REPLICA_MAY_BE_OLDER = "ReplicaMayBeOlder";
   }
 
   /** What a site last reported before it became unreachable. */

@@ -35,6 +35,11 @@ export function FailoverPage() {
           <Message text={failover.loss.diskMismatches.map((vm) => vm.message).join('\n')} isExpanded />
         </Notice>
       )}
+      {failover.loss?.caveats && (
+        <Notice tone="warning" title="Other writes may be missing">
+          <Message text={failover.loss.caveats.map((vm) => vm.message).join('\n')} isExpanded />
+        </Notice>
+      )}
       <ManualCommands failovers={[failover]} />
       <Panel title="Details">
         <FailoverSteps failover={failover} />

@@ -39,9 +39,13 @@ public final class NodeView {
    * @param states by resource; absent: the resource was removed
    * @param demoted resources with a role that became Secondary, here or at a peer
    * @param reconfigured whether options may have changed
+   * @param interrupted whether a connection has stopped carrying writes
    */
   public record Changes(
-      Map<String, Optional<DrbdResourceState>> states, Set<String> demoted, boolean reconfigured) {}
+      Map<String, Optional<DrbdResourceState>> states,
+      Set<String> demoted,
+      boolean reconfigured,
+      boolean interrupted) {}
 
   /** A connection of a resource, with the node ID of its peer. */
   public record Link(String resource, int peer) {}
@@ -293,8 +297,9 @@ public final class NodeView {
     Map<String, Optional<DrbdResourceState>> states = new LinkedHashMap<>();
     Set<String> demoted = new LinkedHashSet<>();
     boolean reconfigured = false;
+    boolean interrupted = false;
     if (!complete()) {
-      return new Changes(states, demoted, false);
+      return new Changes(states, demoted, false, false);
     }
     for (String name : table.takeChanged()) {
       Optional<DrbdResourceState> now = state(name);
@@ -305,12 +310,13 @@ public final class NodeView {
       }
       if (now.isPresent()) {
         reconfigured |= Transitions.mayBeReconfigured(before, now.get());
+        interrupted |= before != null && Transitions.interrupted(before, now.get());
         if (before != null && Transitions.demoted(before, now.get())) {
           demoted.add(name);
         }
       }
     }
-    return new Changes(states, demoted, reconfigured);
+    return new Changes(states, demoted, reconfigured, interrupted);
   }
 
   private void take(EventLine line, @Nullable Instant received) {

@@ -86,7 +86,8 @@ public final class StateProjection {
               configured == null ? null : configured.allowTwoPrimaries(),
               sync.inSync(),
               sync.lastInSync(),
-              configured == null ? null : configured.tiebreaker()));
+              configured == null ? null : configured.tiebreaker(),
+              sync.interruption()));
     });
     return all;
   }

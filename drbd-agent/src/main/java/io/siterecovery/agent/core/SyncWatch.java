@@ -2,11 +2,13 @@ package io.siterecovery.agent.core;
 
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
+import io.siterecovery.events.drbd.DrbdResourceState.Interruption;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.ReplicationState;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SyncWatch {
 
   private final Map<Integer, BitmapWatch> bitmaps = new HashMap<>();
+  private final TrafficWatch writes = new TrafficWatch();
   private @Nullable Boolean inSync;
   private @Nullable Instant last;
 
@@ -44,10 +47,14 @@ final class SyncWatch {
       last = at;
     }
     inSync = now;
+    if (at != null) {
+      writes.observe(carriesWrites(resource, peer), counters(peer), at);
+    }
   }
 
   /** Records that all statistics were requested at that time and have been read. */
   void sampled(Instant at) {
+    writes.sampled(at);
     if (Boolean.TRUE.equals(inSync) && (last == null || last.isBefore(at))) {
       last = at;
     }
@@ -74,6 +81,35 @@ final class SyncWatch {
   /** When the peer was last in sync; absent while it is, or if it never was. */
   @Nullable Instant lastInSync() {
     return Boolean.TRUE.equals(inSync) ? null : last;
+  }
+
+  @Nullable Interruption interruption() {
+    return writes.interruption();
+  }
+
+  /** Writes for an Outdated disk are only marked. */
+  private static boolean carriesWrites(ResourceTable.Resource resource, ResourceTable.Peer peer) {
+    return peer.attributes.is(Key.CONNECTION, ConnectionState.CONNECTED)
+        && !peer.volumes.isEmpty()
+        && peer.volumes.values().stream()
+            .allMatch(link -> getsWrites(link) && !link.is(Key.PEER_DISK, DiskState.OUTDATED))
+        && resource.volumes.values().stream().noneMatch(v -> v.is(Key.DISK, DiskState.OUTDATED));
+  }
+
+  private static TrafficWatch.@Nullable Traffic counters(ResourceTable.Peer peer) {
+    long received = 0;
+    long sent = 0;
+    for (Attributes link : peer.volumes.values()) {
+      Long in = link.amount(Key.RECEIVED);
+      Long out = link.amount(Key.SENT);
+      if (in == null || out == null) {
+        return null;
+      }
+      received += in;
+      sent += out;
+    }
+    return new TrafficWatch.Traffic(
+        received, sent, Objects.requireNonNullElse(peer.attributes.amount(Key.AP_IN_FLIGHT), 0L));
   }
 
   private static @Nullable Boolean inSync(

@@ -38,6 +38,15 @@ final class Transitions {
             });
   }
 
+  /** Whether a connection has stopped carrying writes. */
+  static boolean interrupted(DrbdResourceState before, DrbdResourceState now) {
+    return now.peers().stream()
+        .anyMatch(peer -> {
+          Peer old = peer(before, peer.nodeId());
+          return old != null && old.interruption() == null && peer.interruption() != null;
+        });
+  }
+
   private static boolean becameSecondary(Word<Role> before, Word<Role> now) {
     return before.is(Role.PRIMARY) && now.is(Role.SECONDARY);
   }

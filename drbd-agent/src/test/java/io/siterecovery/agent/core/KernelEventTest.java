@@ -61,7 +61,11 @@ class KernelEventTest {
       view.takeChanges()
           .states()
           .values()
-          .forEach(state -> states.add(state.toString().replaceAll("lastInSyncAt=[^,\\]]*", "")));
+          .forEach(state ->
+              states.add(
+                  state
+                      .toString()
+                      .replaceAll("lastInSyncAt=[^,\\]]*|interruption=(null|[^\\]]*\\])", "")));
     }
     return states;
   }

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *     quorum returned while no majority of the replicas was connected, and none has been since.
  *     False: a majority was seen, and no such return since. Absent: unknown
  * @param lastAction the outcome of the last request for this resource; absent if there was none
+ * @param bootId identifies this boot of the node; absent if it is unknown
+ * @param crashedBefore set if an earlier boot ended while the node was Primary and replicated
+ *     asynchronously: when the agent found that out. Absent again once the other site was Primary
  */
 public record DrbdResourceState(
     String node,
@@ -35,7 +38,9 @@ public record DrbdResourceState(
     List<Peer> peers,
     @Nullable Options options,
     @Nullable Boolean quorumWithoutPeer,
-    @Nullable DrbdActionResult lastAction) {
+    @Nullable DrbdActionResult lastAction,
+    @Nullable String bootId,
+    @Nullable Instant crashedBefore) {
 
   public DrbdResourceState {
     suspended = List.copyOf(suspended);
@@ -74,6 +79,8 @@ public record DrbdResourceState(
         peers,
         options,
         quorumWithoutPeer,
+        null,
+        null,
         null);
   }
 
@@ -125,7 +132,9 @@ public record DrbdResourceState(
         peers,
         options,
         quorumWithoutPeer,
-        lastAction);
+        lastAction,
+        bootId,
+        crashedBefore);
   }
 
   public DrbdResourceState withLastAction(@Nullable DrbdActionResult result) {
@@ -144,7 +153,30 @@ public record DrbdResourceState(
         peers,
         options,
         quorumWithoutPeer,
-        result);
+        result,
+        bootId,
+        crashedBefore);
+  }
+
+  public DrbdResourceState withBoot(@Nullable String id, @Nullable Instant crashed) {
+    return new DrbdResourceState(
+        node,
+        resource,
+        incarnation,
+        sequence,
+        observedAt,
+        role,
+        suspended,
+        forceIoFailures,
+        mayPromote,
+        promotionScore,
+        volumes,
+        peers,
+        options,
+        quorumWithoutPeer,
+        lastAction,
+        id,
+        crashed);
   }
 
   public DrbdResourceState withPeers(List<Peer> others) {
@@ -163,7 +195,9 @@ public record DrbdResourceState(
         others,
         options,
         quorumWithoutPeer,
-        lastAction);
+        lastAction,
+        bootId,
+        crashedBefore);
   }
 
   /**
@@ -217,6 +251,8 @@ public record DrbdResourceState(
    *     never saw it
    * @param tiebreaker {@code peer-tiebreaker} as configured: false if a diskless peer has no part
    *     in the quorum. Absent if DRBD did not print it; a diskless peer then is a tie-breaker
+   * @param interruption absent while writes cross this connection, and if this stream never saw
+   *     them do so
    */
   public record Peer(
       String name,
@@ -229,10 +265,55 @@ public record DrbdResourceState(
       @Nullable Boolean allowTwoPrimaries,
       @Nullable Boolean inSync,
       @Nullable Instant lastInSyncAt,
-      @Nullable Boolean tiebreaker) {
+      @Nullable Boolean tiebreaker,
+      @Nullable Interruption interruption) {
 
     public Peer {
       volumes = List.copyOf(volumes);
+    }
+
+    /** A connection without {@code interruption}. */
+    public Peer(
+        String name,
+        int nodeId,
+        Word<ConnectionState> connection,
+        Word<Role> role,
+        @Nullable Long apInFlightBytes,
+        List<PeerVolume> volumes,
+        @Nullable String protocol,
+        @Nullable Boolean allowTwoPrimaries,
+        @Nullable Boolean inSync,
+        @Nullable Instant lastInSyncAt,
+        @Nullable Boolean tiebreaker) {
+      this(
+          name,
+          nodeId,
+          connection,
+          role,
+          apInFlightBytes,
+          volumes,
+          protocol,
+          allowTwoPrimaries,
+          inSync,
+          lastInSyncAt,
+          tiebreaker,
+          null);
+    }
+
+    public Peer withInterruption(@Nullable Interruption other) {
+      return new Peer(
+          name,
+          nodeId,
+          connection,
+          role,
+          apInFlightBytes,
+          volumes,
+          protocol,
+          allowTwoPrimaries,
+          inSync,
+          lastInSyncAt,
+          tiebreaker,
+          other);
     }
 
     /** Where a verify of all volumes may resume, in bytes. */
@@ -254,6 +335,17 @@ public record DrbdResourceState(
       this(name, nodeId, connection, role, apInFlightBytes, volumes, null, null, null, null, null);
     }
   }
+
+  /**
+   * When a connection stopped carrying writes, and when the last one crossed it, by the node's
+   * clock. A write has crossed when this node has received it, or the peer has confirmed it. If the
+   * stream saw none, both bounds are the time at which it first saw the connection work.
+   *
+   * @param at when DRBD noticed it
+   * @param lastWriteAfter the last reading of DRBD's counters that did not yet include that write
+   * @param lastWriteBy the first reading that did
+   */
+  public record Interruption(Instant at, Instant lastWriteAfter, Instant lastWriteBy) {}
 
   /**
    * A volume of a peer as this node sees it.

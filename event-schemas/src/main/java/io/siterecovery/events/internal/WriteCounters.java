@@ -48,7 +48,9 @@ public final class WriteCounters {
         state.peers().stream().map(WriteCounters::without).toList(),
         state.options(),
         state.quorumWithoutPeer(),
-        state.lastAction());
+        state.lastAction(),
+        state.bootId(),
+        state.crashedBefore());
   }
 
   private static Volume without(Volume v) {
@@ -75,7 +77,8 @@ public final class WriteCounters {
         peer.allowTwoPrimaries(),
         peer.inSync(),
         peer.lastInSyncAt(),
-        peer.tiebreaker());
+        peer.tiebreaker(),
+        peer.interruption());
   }
 
   private static PeerVolume without(PeerVolume v, boolean connected) {

@@ -86,7 +86,7 @@ public final class FailoverSummary {
             + " s; "
             + DataLossText.sentence(status)
             + ")");
-    printMismatches(terminal, group.namespace(), status);
+    printDataWarnings(terminal, group.namespace(), status);
     left.forEach(vm -> printNotRecovered(terminal, vm));
     terminal.println(
         (request.target().equals("primary") ? "To fail over again, run: " : "To fail back, run: ")
@@ -111,10 +111,10 @@ public final class FailoverSummary {
     warn(terminal, group.namespace(), vms);
   }
 
-  /** Reports the VMs that a failover has started on disks that may be from different times. */
-  public static void printMismatches(Terminal terminal, String namespace, FailoverStatus status) {
-    DataLossText.mismatches(status.dataLoss())
-        .forEach(vm -> terminal.warning(namespace + "/" + vm.message()));
+  /** Reports the VMs whose disks may be from different times, or may lack other writes. */
+  public static void printDataWarnings(Terminal terminal, String namespace, FailoverStatus status) {
+    DataLossText.warnings(status.dataLoss())
+        .forEach(text -> terminal.warning(namespace + "/" + text));
   }
 
   /** Reports a VM that was not recovered, with the cause and the next step. */
@@ -192,7 +192,7 @@ public final class FailoverSummary {
                   vms.stream().filter(vm -> vm.state().equals("Running")).count(),
                   vms.size(),
                   DataLossText.sentence(status)));
-      printMismatches(terminal, group.namespace(), status);
+      printDataWarnings(terminal, group.namespace(), status);
     }
     // A command in the result fits the state of the sites, in which a retry cannot succeed.
     if (!plain(status).contains("run: pgctl ")) {

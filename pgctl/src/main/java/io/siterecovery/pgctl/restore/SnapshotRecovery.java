@@ -90,7 +90,7 @@ record SnapshotRecovery(
         "%s has no usable replica of this VM, so an emergency failover starts it on the new PVCs. Its current PVCs are kept. If %s returns, the VM stays off there."
             .formatted(vm.site().name(), vm.otherSite()));
     terminal.sentence("", "  ", DataLossText.sentence(forecast));
-    FailoverSummary.printMismatches(terminal, vm.namespace(), forecast);
+    FailoverSummary.printDataWarnings(terminal, vm.namespace(), forecast);
   }
 
   /** As in a failover, a flag that answers the prompt never confirms that a site is off. */

@@ -20,6 +20,9 @@ final class PvcDeletion extends ScheduledActions {
   /** The group's status must report it by then. */
   private static final long REPORT_DEADLINE = 4 * EventQueue.SECOND;
 
+  /** The watchers must first connect again. */
+  private static final long DEADLINE_AFTER_ISOLATION = 15 * EventQueue.SECOND;
+
   /** Expects the status of a group to report a terminating PVC. */
   interface Expectation {
     void due(Group group, Machine machine, String claim);
@@ -58,15 +61,22 @@ final class PvcDeletion extends ScheduledActions {
                 t -> meta(t).putArray("finalizers").add(IN_USE));
             world.at(World.EAST).delete(USER, key, null);
           });
-      events.after(
-          REPORT_DEADLINE,
-          () -> {
-            // The PVC is gone if its VM has stopped since.
-            if (world.at(World.EAST).get(key).filter(Stored::deleting).isPresent()) {
-              expectation.due(group, machine, claim);
-            }
-          });
+      expect(key, events.micros() + REPORT_DEADLINE, () -> expectation.due(group, machine, claim));
       release(machine, key);
+    }
+  }
+
+  /** Nobody can see the deletion while its site is isolated, so the report is due afterwards. */
+  private void expect(ObjectKey key, long deadline, Runnable due) {
+    // The PVC is gone if its VM has stopped since.
+    if (world.at(World.EAST).get(key).filter(Stored::deleting).isEmpty()) {
+      return;
+    }
+    long next = world.reaches(World.EAST) ? deadline : events.micros() + DEADLINE_AFTER_ISOLATION;
+    if (events.micros() >= next) {
+      due.run();
+    } else if (events.micros() < until + DEADLINE_AFTER_ISOLATION) {
+      events.after(EventQueue.SECOND / 4, () -> expect(key, next, due));
     }
   }
 

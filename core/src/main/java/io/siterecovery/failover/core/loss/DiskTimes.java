@@ -1,7 +1,8 @@
 package io.siterecovery.failover.core.loss;
 
 import io.siterecovery.failover.core.proof.SiteLink;
-import io.siterecovery.failover.core.replication.Links;
+import io.siterecovery.failover.core.proof.WriteHistory;
+import io.siterecovery.failover.core.proof.WriteHistory.Order;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.FailoverStatus.DiskMismatch;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Why the disks of a VM at the target may not be from one instant.
@@ -27,8 +29,8 @@ import java.util.stream.Collectors;
  * another, its disk gets writes that depend on writes which the other disk lacks. With protocol A,
  * any loss can do that, because each resource has a send buffer of its own.
  *
- * <p>DRBD notices the failures of a common cause up to {@link Links#NOTICED_WITHIN} apart, so a
- * shorter difference cannot be told from none.
+ * <p>{@link WriteHistory} decides whether one disk is behind another. The times in a finding are
+ * those at which DRBD noticed each failure, and are only for display.
  *
  * @param reason as in {@link DiskMismatch}
  * @param finding a predicate for the VM's name
@@ -44,13 +46,34 @@ public record DiskTimes(String vm, String reason, String finding) {
    * @param isComplete whether it has every acknowledged write
    * @param until see {@link SiteLink#replicatedUntil}
    * @param lacksWrites whether the source has counted writes that it has missed
+   * @param histories see {@link SiteLink#histories}
    */
   public record Copy(
-      boolean isComplete, boolean isSynchronous, Optional<Instant> until, boolean lacksWrites) {
+      boolean isComplete,
+      boolean isSynchronous,
+      Optional<Instant> until,
+      boolean lacksWrites,
+      Map<String, WriteHistory> histories) {
 
     public static Copy of(SiteLink link, boolean isComplete) {
       return new Copy(
-          isComplete, link.isSynchronous(), link.replicatedUntil(), link.measured() > 0);
+          isComplete,
+          link.isSynchronous(),
+          link.replicatedUntil(),
+          link.measured() > 0,
+          link.histories());
+    }
+
+    /** A VM reads both disks on one node, if that node has both. */
+    private Order comparedWith(Copy other) {
+      return histories.entrySet().stream()
+          .flatMap(own ->
+              Optional.ofNullable(other.histories.get(own.getKey()))
+                  .map(Stream::of)
+                  .orElseGet(() -> other.histories.values().stream())
+                  .map(own.getValue()::comparedWith))
+          .max(Comparator.naturalOrder())
+          .orElse(Order.UNKNOWN);
     }
   }
 
@@ -109,7 +132,7 @@ public record DiskTimes(String vm, String reason, String finding) {
     if (incomplete.isEmpty()) {
       return Optional.empty();
     }
-    List<Disk> behind = behind(incomplete, disks);
+    List<Disk> behind = having(Order.BEHIND, incomplete, disks);
     if (!behind.isEmpty()) {
       boolean isCertain = behind.stream().anyMatch(disk -> disk.copy().lacksWrites());
       return Optional.of(
@@ -119,12 +142,13 @@ public record DiskTimes(String vm, String reason, String finding) {
               "%s disks from different times, so a database on them may not start, or may be wrong. They were last replicated: %s"
                   .formatted(isCertain ? "has" : "may have", times(disks))));
     }
-    if (disks.stream().anyMatch(disk -> disk.copy().until().isEmpty())) {
+    if (!having(Order.UNKNOWN, incomplete, disks).isEmpty()) {
       return Optional.of(
           new DiskTimes(
               vm,
               DiskMismatch.UNKNOWN,
-              "may have disks from different times. They were last replicated: " + times(disks)));
+              "may have disks from different times, because the node agents did not see their last writes. They were last replicated: "
+                  + times(disks)));
     }
     List<Disk> asynchronous = incomplete.stream().filter(d -> !d.copy().isSynchronous()).toList();
     return asynchronous.isEmpty()
@@ -137,15 +161,12 @@ public record DiskTimes(String vm, String reason, String finding) {
                     + UserText.names(asynchronous, Disk::pvcs)));
   }
 
-  private static List<Disk> behind(List<Disk> incomplete, List<Disk> all) {
-    Instant limit =
-        all.stream()
-            .flatMap(disk -> disk.copy().until().stream())
-            .max(Comparator.naturalOrder())
-            .map(newest -> newest.minus(Links.NOTICED_WITHIN))
-            .orElse(Instant.EPOCH);
+  private static List<Disk> having(Order order, List<Disk> incomplete, List<Disk> all) {
     return incomplete.stream()
-        .filter(disk -> disk.copy().until().filter(limit::isAfter).isPresent())
+        .filter(disk ->
+            all.stream()
+                .filter(other -> !other.pvcs().equals(disk.pvcs()))
+                .anyMatch(other -> disk.copy().comparedWith(other.copy()) == order))
         .toList();
   }
 

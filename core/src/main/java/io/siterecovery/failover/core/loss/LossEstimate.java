@@ -11,9 +11,11 @@ import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import io.siterecovery.model.FailoverStatus.LastContact;
+import io.siterecovery.model.FailoverStatus.LossCaveat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
  * @param lastContact empty unless the source is unreachable
  * @param mismatches the VMs whose disks may be from different times
  * @param snapshot the time of the snapshot from which a VM starts
+ * @param caveats see {@link LossCaveats}
  */
 public record LossEstimate(
     Outcome outcome,
@@ -40,7 +43,8 @@ public record LossEstimate(
     long countedBytes,
     Optional<LastContact> lastContact,
     List<DiskTimes> mismatches,
-    Optional<Instant> snapshot) {
+    Optional<Instant> snapshot,
+    List<LossCaveat> caveats) {
 
   public enum Outcome {
     NO_LOSS("NoLoss"),
@@ -65,7 +69,16 @@ public record LossEstimate(
 
   public LossEstimate(
       Outcome outcome, Optional<Long> bytes, Optional<Instant> inSyncAt, List<String> volumes) {
-    this(outcome, bytes, inSyncAt, volumes, 0, Optional.empty(), List.of(), Optional.empty());
+    this(
+        outcome,
+        bytes,
+        inSyncAt,
+        volumes,
+        0,
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        List.of());
   }
 
   /**
@@ -106,7 +119,8 @@ public record LossEstimate(
             countedBytes,
             Optional.empty(),
             mismatches,
-            snapshot);
+            snapshot,
+            caveats);
   }
 
   /**
@@ -137,7 +151,8 @@ public record LossEstimate(
                 DiskTimes.besideSnapshot(vm.virtualMachine(), newer).stream(),
                 others.mismatches.stream().filter(one -> !one.vm().equals(vm.virtualMachine())))
             .toList(),
-        Optional.of(vm.time()));
+        Optional.of(vm.time()),
+        others.caveats);
   }
 
   /**
@@ -161,11 +176,13 @@ public record LossEstimate(
             .map(links)
             .map(link -> isOverwritten.test(link) ? unknown : of(rule, link))
             .reduce(none(now), LossEstimate::worse);
+    Predicate<SiteLink> isComplete =
+        link -> !isOverwritten.test(link) && of(rule, link).outcome() == Outcome.NO_LOSS;
     Function<SiteLink, DiskTimes.Copy> copies =
         link ->
             isOverwritten.test(link)
-                ? new DiskTimes.Copy(false, link.isSynchronous(), Optional.empty(), false)
-                : DiskTimes.Copy.of(link, of(rule, link).outcome() == Outcome.NO_LOSS);
+                ? new DiskTimes.Copy(false, link.isSynchronous(), Optional.empty(), false, Map.of())
+                : DiskTimes.Copy.of(link, isComplete.test(link));
     return new LossEstimate(
         worst.outcome(),
         worst.bytes(),
@@ -176,7 +193,11 @@ public record LossEstimate(
         worst.outcome() == Outcome.NO_LOSS
             ? List.of()
             : DiskTimes.of(replication.volumes(), links.andThen(copies)),
-        Optional.empty());
+        Optional.empty(),
+        Stream.concat(
+                LossCaveats.ofReplicas(replication, target, links, isComplete).stream(),
+                LossCaveats.ofCrashes(replication, source).stream())
+            .toList());
   }
 
   /**
@@ -195,7 +216,8 @@ public record LossEstimate(
         mismatches.stream()
             .map(one -> one.withSnapshot(snapshots.apply(one.vm()).stream().findFirst()))
             .toList(),
-        snapshot);
+        snapshot,
+        caveats);
   }
 
   static LossEstimate of(Rule rule, SiteLink link) {
@@ -219,7 +241,8 @@ public record LossEstimate(
         Math.max(link.measured(), marked),
         LastContacts.of(link),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static LossEstimate none(Instant now) {
@@ -242,7 +265,8 @@ public record LossEstimate(
                 .map(LossEstimate::lastContact)
                 .toList()),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static List<String> lastReports(Replication replication, Instant now) {

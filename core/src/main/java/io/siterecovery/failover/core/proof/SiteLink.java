@@ -8,10 +8,12 @@ import static io.siterecovery.events.drbd.ReplicationState.AHEAD;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 import static io.siterecovery.events.drbd.Role.SECONDARY;
 
+import io.siterecovery.events.drbd.DrbdResourceState.Interruption;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.proof.WriteHistory.End;
 import io.siterecovery.failover.core.repair.MarkedLink;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Links;
@@ -22,8 +24,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -241,6 +247,75 @@ public record SiteLink(
                     .flatMap(this::timesOfReplication)
                     .max(Instant::compareTo))
             .toList());
+  }
+
+  /** The last writes on the link to each replica from which a VM may start, by its node. */
+  public Map<String, WriteHistory> histories() {
+    List<NodeReport> replicas = reporting(targets);
+    // Unlike its disks, a diskless Primary sends the writes itself.
+    List<NodeReport> primaries =
+        sources.stream().filter(r -> r.state().role().is(PRIMARY)).toList();
+    List<NodeReport> senders = primaries.isEmpty() ? writers() : primaries;
+    Predicate<Peer> sends =
+        peer ->
+            senders.isEmpty()
+                ? !isAmong(peer.name(), targets) && !QuorumVotes.isDiskless(peer)
+                : isAmong(peer.name(), senders);
+    Map<String, WriteHistory> histories = new TreeMap<>();
+    for (NodeReport replica : mayStartVms(replicas).toList()) {
+      List<NodeReport> disks =
+          withPeers(replica, replicas).stream().filter(NodeReport::hasDisk).toList();
+      histories.put(
+          replica.node(),
+          new WriteHistory(
+              End.latest(senders.stream().flatMap(s -> links(s, disks).map(peer -> end(s, peer)))),
+              End.latest(
+                  disks.stream()
+                      .flatMap(
+                          d -> d.state().peers().stream().filter(sends).map(p -> end(d, p))))));
+    }
+    return histories;
+  }
+
+  /**
+   * The target's nodes that may have newer data than a replica from which a VM may start, and are
+   * not connected to it. One that still reaches the source may get newer data at any time.
+   *
+   * @param unreported nodes of the target that have sent no report
+   */
+  public Stream<String> mayBeNewer(Set<String> unreported) {
+    DataAge age = new DataAge(sources, () -> sources, now);
+    return mayStartVms(reporting(targets))
+        .flatMap(replica ->
+            replica.state().peers().stream()
+                .filter(peer -> !isConnected(peer) && !QuorumVotes.isDiskless(peer))
+                .map(Peer::name)
+                .filter(node ->
+                    unreported.contains(node)
+                        || targets.stream()
+                            .filter(other -> other.node().equals(node) && other.hasDisk())
+                            .anyMatch(
+                                other -> !age.isOlder(other, replica) || reachesSource(other))))
+        .distinct();
+  }
+
+  private boolean reachesSource(NodeReport replica) {
+    return replica.isCurrentAt(now, freshness)
+        && sources.stream().anyMatch(source -> LostPeers.isConnected(replica, source.node()));
+  }
+
+  private End end(NodeReport report, Peer peer) {
+    Interruption times = peer.interruption();
+    if (times != null) {
+      return new End.Interrupted(
+          new Interruption(
+              report.fromNodeClock(times.at()),
+              report.fromNodeClock(times.lastWriteAfter()),
+              report.fromNodeClock(times.lastWriteBy())));
+    }
+    return replicates(peer) || (isConnected(peer) && QuorumVotes.isDiskless(peer))
+        ? new End.Replicating(lastReported(report), report.isCurrentAt(now, freshness))
+        : new End.Down();
   }
 
   private Stream<Instant> timesOfReplication(NodeReport replica) {

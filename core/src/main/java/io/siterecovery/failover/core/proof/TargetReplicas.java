@@ -72,7 +72,7 @@ import java.util.stream.Stream;
  *
  * <p>The comparison can be inconclusive. If nothing shows which of two disconnected replicas is
  * newer, both stay usable, and the VM may start from the older one. The reported data loss allows
- * for that.
+ * for that, and names the other node ({@link SiteLink#mayBeNewer}).
  *
  * <h2>Example</h2>
  *

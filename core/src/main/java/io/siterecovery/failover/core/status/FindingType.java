@@ -89,6 +89,7 @@ enum FindingType {
 
   // Advice.
   IN_OPERATION("InOperation", Finding.INFO),
+  EARLIER_CRASH("EarlierCrash", Finding.INFO),
   FAILBACK_PENDING("FailbackPending", Finding.INFO, Trait.SYMPTOM),
   LOST_FOR_GOOD("LostForGood", Finding.INFO),
   CONFIRMATION_NEEDED("ConfirmationNeeded", Finding.INFO, Trait.SYMPTOM),

@@ -51,6 +51,7 @@ public final class GroupFindings {
    * @param storageFails whether a fault of its storage keeps a VM from writing
    * @param terminatingPvcs a sentence about each PVC below DRBD that is being deleted
    * @param resumeCommands a sentence for each node on which a pause of writes has overrun
+   * @param crashes a sentence about each VM that may have lost writes in a crash
    */
   public record Context(
       List<String> sites,
@@ -69,6 +70,7 @@ public final class GroupFindings {
       List<String> resumeCommands,
       List<ReplacedDisk> replacedDisks,
       List<String> terminatingPvcs,
+      List<String> crashes,
       Instant now) {}
 
   private final ReportedGroup group;
@@ -459,6 +461,11 @@ public final class GroupFindings {
       found.add(
           raise(FindingType.REPLICATION_MISMATCH, "DRBD does not replicate as was asked for")
               .withDetails(context.replicationMismatches()));
+    }
+    if (!context.crashes().isEmpty()) {
+      found.add(
+          raise(FindingType.EARLIER_CRASH, "writes may have been lost when a node crashed")
+              .withDetails(context.crashes()));
     }
     if (!context.unprotectedDisks().isEmpty()) {
       found.add(

@@ -5,6 +5,7 @@ import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.events.drbd.DrbdResourceState.Interruption;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.replication.Replication;
@@ -65,12 +66,47 @@ class DiskTimesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"300, 280, 0", "300, 270, 0", "300, 269, 1"})
-  void drbd_notices_one_cut_at_different_times(int logBefore, int dataBefore, int doubts) {
-    cut(log, logBefore);
-    cut(data, dataBefore);
+  @CsvSource({"300, 280", "280, 300", "300, 200"})
+  void drbd_notices_one_cut_at_different_times(int logBefore, int dataBefore) {
+    cut(log, logBefore, 305);
+    cut(data, dataBefore, 305);
 
-    assertThat(doubts()).hasSize(doubts);
+    assertThat(doubts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a1", "b1"})
+  void one_write_after_the_loss_of_the_other_disk_is_enough_at_either_end(String node) {
+    cut(log, 300, 310);
+    cut(data, 290, 310);
+    data.interruptions.put(node, interruption(290, 299));
+
+    assertThat(doubts()).extracting(DiskTimes::reason).containsExactly("Different");
+  }
+
+  @Test
+  void a_disk_that_the_source_lost_just_before_its_power_is_behind() {
+    cut(log, 1, 12);
+
+    assertThat(doubts()).extracting(DiskTimes::reason).containsExactly("Different");
+
+    data.interruptions.put("b1", interruption(-10, 12));
+    assertThat(doubts()).as("the other link was dead, too").isEmpty();
+  }
+
+  @Test
+  void without_the_last_writes_nothing_is_known() {
+    data.interruptions.clear();
+
+    assertThat(doubts()).extracting(DiskTimes::reason).containsExactly("Unknown");
+  }
+
+  @Test
+  void a_source_that_wrote_after_its_last_report_may_have_lost_any_disk() {
+    log.powerOff(POWER_OFF.minusSeconds(60));
+    data.powerOff(POWER_OFF.minusSeconds(60));
+
+    assertThat(doubts()).extracting(DiskTimes::reason).containsExactly("Unknown");
   }
 
   @Test
@@ -106,6 +142,7 @@ class DiskTimesTest {
     assertThat(doubts()).extracting(DiskTimes::reason).containsExactly("Different");
 
     log.lastInSync = null;
+    log.interruptions.clear();
     assertThat(doubts()).extracting(DiskTimes::reason).containsExactly("Unknown");
     assertThat(doubts().getFirst().finding()).contains("log at an unknown time");
   }
@@ -164,9 +201,21 @@ class DiskTimesTest {
             .toList());
   }
 
-  private static Layout cut(Layout disk, int secondsBeforePowerOff) {
-    disk.lastInSync = POWER_OFF.minusSeconds(secondsBeforePowerOff);
+  private static Layout cut(Layout disk, int noticed) {
+    return cut(disk, noticed, noticed + 10);
+  }
+
+  /** Both times are in seconds before the loss of power. */
+  private static Layout cut(Layout disk, int noticed, int lastWrite) {
+    disk.lastInSync = POWER_OFF.minusSeconds(noticed);
+    disk.interruptions.put("a1", interruption(noticed, lastWrite));
+    disk.interruptions.put("b1", interruption(noticed, lastWrite));
     return disk.cut();
+  }
+
+  private static Interruption interruption(int noticed, int lastWrite) {
+    Instant after = POWER_OFF.minusSeconds(lastWrite);
+    return new Interruption(POWER_OFF.minusSeconds(noticed), after, after.plusSeconds(5));
   }
 
   private static Layout disk(String resource) {
@@ -174,6 +223,7 @@ class DiskTimesTest {
     disk.resource = resource;
     disk.quorum = "off";
     disk.lastInSync = POWER_OFF;
+    disk.interruptions.put("b1", interruption(-10, 2));
     return disk;
   }
 

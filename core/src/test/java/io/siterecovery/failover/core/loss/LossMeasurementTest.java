@@ -209,6 +209,7 @@ class LossMeasurementTest {
             DataLoss.PENDING,
             null,
             mismatches,
+            null,
             null);
     Replication replication =
         Fixtures.replication(

@@ -8,6 +8,7 @@ import static io.siterecovery.failover.core.Fixtures.TARGET;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
+import io.siterecovery.events.drbd.DrbdResourceState.Interruption;
 import io.siterecovery.events.drbd.DrbdResourceState.Options;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.PeerVolume;
@@ -56,6 +57,14 @@ public final class Layout {
   public Instant observedAt = NOW.minusSeconds(80);
 
   public Duration clockAhead = Duration.ZERO;
+
+  /** What each node reports about its broken links to the other site. */
+  public final Map<String, Interruption> interruptions = new HashMap<>();
+
+  /** Nodes that are not connected to the other nodes of their own site. */
+  public final Set<String> apart = new HashSet<>();
+
+  public @Nullable Instant crashedBefore;
 
   private final List<String> nodes;
 
@@ -123,7 +132,7 @@ public final class Layout {
         node.startsWith("a") ? SOURCE : TARGET,
         "site",
         name,
-        state,
+        state.withBoot(null, name.equals("a1") ? crashedBefore : null),
         heartbeat,
         0,
         observedAt,
@@ -132,7 +141,12 @@ public final class Layout {
 
   private Peer peer(String from, String node) {
     boolean across = !node.startsWith("t") && from.charAt(0) != node.charAt(0);
-    boolean up = !node.startsWith("x") && !(across && cut.contains(name(from)));
+    boolean up =
+        !node.startsWith("x")
+            && !(across
+                ? cut.contains(name(from))
+                : apart.contains(name(from)) || apart.contains(name(node)));
+    Interruption times = up || !across ? null : interruptions.get(name(from));
     boolean complete = disk(node).is(DiskState.UP_TO_DATE);
     boolean inSync = up && complete && disk(from).is(DiskState.UP_TO_DATE);
     return new Peer(
@@ -162,7 +176,13 @@ public final class Layout {
         false,
         inSync,
         inSync || lastInSync == null ? null : lastInSync.plus(clockAhead),
-        node.endsWith(":client") ? false : null);
+        node.endsWith(":client") ? false : null,
+        times == null
+            ? null
+            : new Interruption(
+                times.at().plus(clockAhead),
+                times.lastWriteAfter().plus(clockAhead),
+                times.lastWriteBy().plus(clockAhead)));
   }
 
   private Word<DiskState> disk(String node) {

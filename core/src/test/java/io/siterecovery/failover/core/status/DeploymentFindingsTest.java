@@ -563,6 +563,7 @@ class DeploymentFindingsTest {
                 List.of(),
                 replaced,
                 List.of(),
+                List.of(),
                 now),
             status.findings());
     json.set("findings", ResourceJson.mapper().valueToTree(found));

@@ -277,6 +277,7 @@ final class FailoverStatuses {
                 ? null
                 : loss.mismatches().stream().map(DiskTimes::reported).toList())
         .snapshotTime(loss.snapshot().orElse(null))
+        .caveats(loss.caveats().isEmpty() ? null : loss.caveats())
         .measurement(
             real && loss.outcome() == LossEstimate.Outcome.UNKNOWN && loss.snapshot().isEmpty()
                 ? DataLoss.PENDING

@@ -99,7 +99,9 @@ final class PeerNames {
                 .toList(),
             state.options(),
             state.quorumWithoutPeer(),
-            state.lastAction()));
+            state.lastAction(),
+            state.bootId(),
+            state.crashedBefore()));
   }
 
   private static Peer named(Peer peer, String name) {
@@ -114,7 +116,8 @@ final class PeerNames {
         peer.allowTwoPrimaries(),
         peer.inSync(),
         peer.lastInSyncAt(),
-        peer.tiebreaker());
+        peer.tiebreaker(),
+        peer.interruption());
   }
 
   private PeerNames() {}

@@ -66,7 +66,7 @@ final class SiteDisplay implements AutoCloseable {
       return;
     }
     completed.add(end);
-    FailoverSummary.printMismatches(terminal, preview.group().namespace(), end);
+    FailoverSummary.printDataWarnings(terminal, preview.group().namespace(), end);
     if (!Outcome.unjoined(end).isEmpty()) {
       terminal.warning(group + ": " + Outcome.unjoined(end));
     }

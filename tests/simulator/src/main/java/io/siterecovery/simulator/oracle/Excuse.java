@@ -12,11 +12,10 @@ public enum Excuse {
   ADDED_WHILE_SITE_IS_DOWN("A VM that you protect while its site is down"),
   TOKEN_MISSING("A VM without its fencing token is not recovered"),
   SURVIVORS_CUT_OFF("The surviving site's nodes are cut off from each other"),
-  REPLICAS_LOOK_EQUAL("The surviving site's nodes are cut off from each other"),
-  NEWER_REPLICA_LATE("The surviving site's nodes are cut off from each other"),
+
   QUORUM_AT_LOST_SITE("The active site can lose its quorum with the standby site"),
   NEW_DISKS_UNSEEN("Disks that you replace just before a site is lost"),
-  WRITE_LOST_IN_CRASH("A crash can lose writes under protocol A"),
+
   OWNERSHIP_DELETED("Deleting a GroupOwnership can start a VM twice"),
   CLOCK_AHEAD("The clocks of the control plane and Kafka must agree"),
   POWER_CONTESTED("Another tool keeps stopping a VM"),

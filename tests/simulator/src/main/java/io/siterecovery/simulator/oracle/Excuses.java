@@ -166,10 +166,6 @@ record Excuses(World world, StoredState truth) {
         Excuse.OWNERSHIP_DELETED);
   }
 
-  Optional<Excuse> writeLostInCrash(DrbdResource disk) {
-    return when(disk.hasLostLastWriteInCrash(), Excuse.WRITE_LOST_IN_CRASH);
-  }
-
   /** Users have switched the VM more often than the product switches it back, and it says so. */
   Optional<Excuse> powerContested(Group group, Machine machine, String site) {
     boolean isReported =

@@ -44,6 +44,19 @@ final class LossRules {
   private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast) {}
 
   private final Map<String, List<MatchingDisks>> matches = new HashMap<>();
+
+  /** A write that a crash has lost before a planned failover, which has to say so. */
+  private record Crash(Machine vm, String disk, long write) {}
+
+  private final Map<String, List<Crash>> crashes = new HashMap<>();
+  private final Set<Crash> reportedCrashes = new HashSet<>();
+
+  /** The last stored data loss of each Failover. */
+  private final Map<String, JsonNode> losses = new HashMap<>();
+
+  /** The last emergency Failover of each disk. */
+  private final Map<DrbdResource, String> movedBy = new HashMap<>();
+
   private final Set<Transfer> caughtUp = new HashSet<>();
 
   /** Since when each group's status has understated the data at risk. */
@@ -65,6 +78,7 @@ final class LossRules {
       }
     }
     transfers.put(failoverUid, disks);
+    disks.forEach(transfer -> movedBy.put(transfer.disk(), failoverUid));
     matches.put(
         failoverUid,
         disks.stream()
@@ -78,6 +92,36 @@ final class LossRules {
                         .map(transfer -> MatchingDisks.Copy.of(transfer.disk(), from, to))
                         .toList()))
             .toList());
+  }
+
+  void mustReportCrash(String failoverUid, Machine vm, DrbdResource disk) {
+    crashes
+        .computeIfAbsent(failoverUid, _ -> new ArrayList<>())
+        .add(new Crash(vm, disk.name(), disk.lastWriteBeforeCrash()));
+  }
+
+  private void checkCrashes(Stored failover) {
+    for (Crash crash : crashes.getOrDefault(failover.uid(), List.of())) {
+      if (hasCaveat(failover.uid(), crash.vm(), "EarlierCrash")) {
+        reportedCrashes.add(crash);
+      } else if (!reportedCrashes.contains(crash) && losses.containsKey(failover.uid())) {
+        found.accept("TargetHasAllWrites", "no Failover reports the write lost in " + crash);
+      }
+    }
+  }
+
+  /** Whether the disk's last failover has said that its VM may start from an older replica. */
+  boolean hasWarnedOfOlderReplica(DrbdResource disk) {
+    String uid = movedBy.getOrDefault(disk, "");
+    return transfers.getOrDefault(uid, List.of()).stream()
+        .anyMatch(one -> one.disk().equals(disk) && hasCaveat(uid, one.vm(), "ReplicaMayBeOlder"));
+  }
+
+  private boolean hasCaveat(String failoverUid, Machine vm, String reason) {
+    return Stream.ofNullable(losses.get(failoverUid))
+        .flatMap(loss -> loss.path("caveats").valueStream())
+        .filter(caveat -> caveat.path("name").asText().equals(vm.name()))
+        .anyMatch(caveat -> caveat.path("reason").asText().equals(reason));
   }
 
   /** A VM that starts from another replica than the best one loses more. */
@@ -122,6 +166,10 @@ final class LossRules {
             .map(transfer -> hadEnded ? transfer.atLeast() : lost(transfer))
             .reduce(Missing.NOTHING, Missing::plus);
     JsonNode loss = failover.at("status", "dataLoss");
+    if (loss.isObject()) {
+      losses.put(failover.uid(), loss);
+    }
+    checkCrashes(failover);
     boolean completed = failover.text("status", "state").equals("Completed");
     if (missing.bytes() == 0 || !(loss.isObject() || completed)) {
       return;

@@ -15,27 +15,20 @@ import java.util.Optional;
  */
 record MatchingDisks(Machine vm, List<Copy> disks) {
 
-  /** The documented limit for protocol C, and the delay of an agent's figures. */
-  private static final long UNSEEN_FOR = 40 * EventQueue.SECOND;
-
   /**
    * @param lacksSince when the first missing write was acknowledged
    * @param hasUntil when the last write that it has was acknowledged
    */
-  record Copy(String name, boolean isAsynchronous, long lacksSince, long hasUntil) {
+  record Copy(String name, long lacksSince, long hasUntil) {
 
     static Copy of(DrbdResource disk, String from, String to) {
       long last = disk.headAt(to);
       return new Copy(
-          disk.name(),
-          disk.isAsynchronous(),
-          disk.missingAt(to, from).since(),
-          last == 0 ? 0 : disk.writtenAt(last));
+          disk.name(), disk.missingAt(to, from).since(), last == 0 ? 0 : disk.writtenAt(last));
     }
 
     boolean isBehind(Copy other) {
-      return !name.equals(other.name)
-          && other.hasUntil - lacksSince > (isAsynchronous ? 0 : UNSEEN_FOR);
+      return !name.equals(other.name) && other.hasUntil > lacksSince;
     }
   }
 

@@ -217,12 +217,10 @@ public final class Oracle {
       machines.forEach(disks::checkStep);
     }
     for (DrbdResource resource : world.resources().values()) {
-      for (DrbdResource.OlderStart start : resource.olderStarts()) {
-        foundUnless(
-            Excuses.when(start.looksEqual(), Excuse.REPLICAS_LOOK_EQUAL)
-                .or(() -> Excuses.when(start.cameLate(), Excuse.NEWER_REPLICA_LATE)),
-            "StartsOnNewestReplica",
-            "a VM started from older data: " + start.disks());
+      for (DrbdResource.OlderStart start : resource.takeOlderStarts()) {
+        if (!(start.looksEqual() || start.cameLate()) || !loss.hasWarnedOfOlderReplica(resource)) {
+          found("StartsOnNewestReplica", "a VM started from older data: " + start.disks());
+        }
       }
       if (!resource.unapprovedDiscard().isEmpty()) {
         found("OnlyApprovedDiscards", "newer data was discarded: " + resource.unapprovedDiscard());

@@ -170,7 +170,7 @@ final class OwnershipRules {
     if (isEmergency(next)) {
       grantedInEmergency(group, machines, next, from, to);
     } else {
-      granted(group, machines, from, to);
+      grantedAsPlanned(group, machines, next, from, to);
     }
   }
 
@@ -179,7 +179,8 @@ final class OwnershipRules {
   }
 
   /** When ownership is transferred, no VM at the source can write, and the target has all data. */
-  private void granted(Group group, List<Machine> machines, String from, String to) {
+  private void grantedAsPlanned(
+      Group group, List<Machine> machines, Ownership next, String from, String to) {
     boolean excused = writes.disturbed(group, from);
     for (Machine machine : machines) {
       Optional<Excuse> unjoined = truth.excuses().startedAtTarget(machine, to);
@@ -204,7 +205,7 @@ final class OwnershipRules {
             "ownership was transferred to " + to + " while " + machine + " is not fenced");
       }
       if (!excused) {
-        complete(machine, to);
+        complete(machine, next, to);
       }
     }
   }
@@ -270,15 +271,16 @@ final class OwnershipRules {
     }
   }
 
-  private void complete(Machine machine, String to) {
+  private void complete(Machine machine, Ownership next, String to) {
     for (String claim : machine.claims()) {
       DrbdResource resource = truth.knownDisk(machine, claim);
-      if (resource.replicas().stream()
+      if (resource.hasLostLastWriteInCrash()) {
+        loss.mustReportCrash(next.lock().orElseThrow().uid(), machine, resource);
+      } else if (resource.replicas().stream()
           .filter(r -> r.site().equals(to))
           .noneMatch(Replica::complete)) {
         List<String> all = resource.replicas().stream().map(Replica::described).toList();
-        found.unless(
-            truth.excuses().writeLostInCrash(resource),
+        found.accept(
             "TargetHasAllWrites",
             "ownership was transferred to "
                 + to

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.world;
 
+import io.siterecovery.agent.core.CrashMemory;
 import io.siterecovery.events.Topics;
 import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.AgentBeat;
@@ -30,6 +31,7 @@ public final class Agent {
   private static final long BEHIND = 200 * EventQueue.MILLI;
 
   private static final long POLL = 2 * EventQueue.SECOND;
+  private static final long POLL_AFTER_INTERRUPTION = 10 * EventQueue.MILLI;
   private static final long POLL_AFTER_DEMOTION = 100 * EventQueue.MILLI;
 
   private final String node;
@@ -47,6 +49,12 @@ public final class Agent {
   private final Set<String> majoritySeen = new TreeSet<>();
   private final SyncTimestamps synced = new SyncTimestamps();
   private final ActionWorker actions;
+
+  /** The records that Kafka has stored, which the real agent reads when it starts. */
+  private final Map<String, DrbdResourceState> stored = new TreeMap<>();
+
+  private CrashMemory crashes = new CrashMemory("");
+  private int boots;
   private boolean alive;
   private boolean lost;
   private boolean module = true;
@@ -134,6 +142,8 @@ public final class Agent {
     changed.clear();
     majoritySeen.clear();
     synced.forget();
+    crashes = new CrashMemory(node + "-boot" + boots);
+    crashes.inherit(stored.values(), events.now());
     actions.restarted();
     resources.stream().filter(r -> r.isOn(node)).forEach(r -> changed.add(r.name()));
     changed.addAll(published);
@@ -141,6 +151,11 @@ public final class Agent {
     events.after(random.between(1, 50) * EventQueue.MILLI, () -> dump(mine));
     events.after(random.between(0, HEARTBEAT), () -> heartbeat(mine));
     events.after(random.between(0, POLL), () -> poll(mine));
+  }
+
+  /** Its node has lost power. */
+  void bootEnded() {
+    boots++;
   }
 
   public void stop() {
@@ -197,6 +212,10 @@ public final class Agent {
     }
     published.add(resource.name());
     Replica replica = resource.on(node);
+    if (synced.isJustInterrupted(replica)) {
+      int mine = incarnation;
+      events.after(POLL_AFTER_INTERRUPTION, () -> readStatistics(mine));
+    }
     synced.observe(replica, events.now());
     DrbdResourceState state =
         ReplicaReport.of(replica, incarnation(), events.now(), quorumWithoutPeer(replica))
@@ -205,7 +224,9 @@ public final class Agent {
     if (before != null && ReplicaReport.same(before, state)) {
       return;
     }
-    record(resource.name(), ReplicaReport.numbered(synced.on(replica, state), sequence + 1));
+    record(
+        resource.name(),
+        crashes.on(ReplicaReport.numbered(synced.on(replica, state), sequence + 1)));
     if (before != null && before.role().is(Role.PRIMARY) && !state.role().is(Role.PRIMARY)) {
       pollUntilQuiet(incarnation, resource, events.micros() + 10 * EventQueue.SECOND);
     }
@@ -252,10 +273,15 @@ public final class Agent {
 
   private void poll(int mine) {
     if (is(mine)) {
-      if (complete) {
-        resources.stream().filter(r -> r.isOn(node)).forEach(this::report);
-      }
+      readStatistics(mine);
       events.after(POLL, () -> poll(mine));
+    }
+  }
+
+  private void readStatistics(int mine) {
+    if (is(mine) && complete) {
+      resources.stream().filter(r -> r.isOn(node)).forEach(this::report);
+      synced.sampled(events.now());
     }
   }
 
@@ -351,6 +377,7 @@ public final class Agent {
       return;
     }
     long offset = broker.append(topic, key, data, headers);
+    stored.compute(key, (_, _) -> data instanceof DrbdResourceState state ? state : null);
     lastResponse = Math.max(lastResponse, events.micros() + random.around(EventQueue.MILLI));
     events.after(
         lastResponse - events.micros(),

@@ -183,8 +183,7 @@ final class DisklessRules {
     client.content = log.applyAsLong(newest(client).orElseThrow().content);
     boolean begins = false;
     for (Replica disk : written) {
-      disk.content = client.content;
-      disk.written++;
+      client.to(disk).deliver(client.content);
       for (Link link : disk.links) {
         boolean synced = link.connected() && !link.established() && client.sees(link.peer);
         if (link.carriesData() && !written.contains(link.peer) && !synced) {

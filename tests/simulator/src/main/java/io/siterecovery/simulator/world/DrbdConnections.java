@@ -91,6 +91,8 @@ final class DrbdConnections {
     link.dead = false;
     if (link.unsent > 0 && link.established()) {
       link.peer.catchUpWith(link.owner);
+      link.confirmed += link.unsent;
+      link.back().received += link.unsent;
     }
     link.unsent = 0;
     resource.touched(link.owner);

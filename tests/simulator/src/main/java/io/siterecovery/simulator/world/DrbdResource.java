@@ -150,6 +150,10 @@ public final class DrbdResource {
         && headAt(World.EAST) == headAt(World.WEST);
   }
 
+  public long lastWriteBeforeCrash() {
+    return lastWriteBeforeCrash;
+  }
+
   /** When a write was acknowledged, in microseconds. */
   public long writtenAt(long write) {
     return writes.timeOf(write);
@@ -285,8 +289,11 @@ public final class DrbdResource {
         .forEach(olderStarts::add);
   }
 
-  public List<OlderStart> olderStarts() {
-    return olderStarts;
+  /** Those since the last call. */
+  public List<OlderStart> takeOlderStarts() {
+    List<OlderStart> taken = List.copyOf(olderStarts);
+    olderStarts.clear();
+    return taken;
   }
 
   void close(Replica replica) {
@@ -343,8 +350,7 @@ public final class DrbdResource {
         send(link, number);
       } else if (link.established() || replica.disk == DiskState.INCONSISTENT) {
         // A replica that is being synced writes through its source.
-        link.peer.content = number;
-        link.peer.written++;
+        link.deliver(number);
       }
     }
     if (somebodyMissesIt && !replica.ownLine) {
@@ -365,8 +371,7 @@ public final class DrbdResource {
             if (link.dead && link.owner.open) {
               link.unsent++;
             } else if (link.established()) {
-              link.peer.written++;
-              link.peer.content = Math.max(link.peer.content, number);
+              link.deliver(number);
             }
           }
         });

@@ -242,6 +242,7 @@ public final class Hosts {
       agents.booted(node);
       kubeVirt.back(node);
     } else {
+      agent(node).bootEnded();
       agents.stop(node);
     }
   }

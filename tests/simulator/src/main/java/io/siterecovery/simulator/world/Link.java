@@ -19,6 +19,11 @@ final class Link {
   /** Protocol A: writes that are acknowledged to the guest and have not reached the peer. */
   long inFlight;
 
+  /** The writes that the peer has confirmed, and those that came from it. */
+  long confirmed;
+
+  long received;
+
   /** Number of the connection. Writes that were in flight on an earlier connection are lost. */
   int epoch;
 
@@ -93,6 +98,23 @@ final class Link {
 
   boolean isAsynchronous() {
     return owner.resource.options().asynchronous() && !peer.site.equals(owner.site);
+  }
+
+  /**
+   * A write of the owner reaches the peer. With DRBD's peer acknowledgments, that one also marks it
+   * for the disks that neither of them is connected to.
+   */
+  void deliver(long write) {
+    confirmed++;
+    back().received++;
+    peer.content = Math.max(peer.content, write);
+    peer.written++;
+    if (!owner.diskless) {
+      peer.links.stream()
+          .filter(l -> l.carriesData() && !l.connected() && !l.peer.equals(owner))
+          .filter(l -> !owner.to(l.peer).connected())
+          .forEach(l -> l.outOfSync++);
+    }
   }
 
   /** Whether both ends have a disk. */

@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.world;
 
+import io.siterecovery.agent.core.TrafficWatch;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
@@ -19,9 +20,14 @@ final class SyncTimestamps {
   private final Set<Link> inSync = new HashSet<>();
   private final Map<Link, Instant> last = new HashMap<>();
 
+  private final Map<Link, TrafficWatch> writes = new HashMap<>();
+
   /** Notes the state of a replica with each report. */
   void observe(Replica replica, Instant now) {
     for (Link link : replica.links) {
+      writes
+          .computeIfAbsent(link, _ -> new TrafficWatch())
+          .observe(carriesWrites(link), counters(link), now);
       boolean was = inSync.remove(link);
       if (isInSync(link)) {
         inSync.add(link);
@@ -32,7 +38,34 @@ final class SyncTimestamps {
     }
   }
 
+  /** All counters have been read. */
+  void sampled(Instant now) {
+    writes.values().forEach(watch -> watch.sampled(now));
+  }
+
+  /** Whether a link of the replica has stopped carrying writes since it was last observed. */
+  boolean isJustInterrupted(Replica replica) {
+    return replica.links.stream()
+        .filter(link -> !carriesWrites(link))
+        .anyMatch(link -> writes.get(link) instanceof TrafficWatch watch && watch.carriesWrites());
+  }
+
+  private static boolean carriesWrites(Link link) {
+    return link.connected()
+        && link.established()
+        && link.owner.disk != DiskState.OUTDATED
+        && link.peerDisk() != DiskState.OUTDATED;
+  }
+
+  private static TrafficWatch.Traffic counters(Link link) {
+    return new TrafficWatch.Traffic(
+        link.received * WriteLog.BLOCK_BYTES,
+        (link.confirmed + link.inFlight + link.unsent) * WriteLog.BLOCK_BYTES,
+        (link.inFlight + link.unsent) * WriteLog.BLOCK_BYTES);
+  }
+
   void forget() {
+    writes.clear();
     inSync.clear();
     last.clear();
   }
@@ -60,7 +93,8 @@ final class SyncTimestamps {
         peer.allowTwoPrimaries(),
         hasData ? now : null,
         now ? null : last.get(link),
-        peer.tiebreaker());
+        peer.tiebreaker(),
+        writes.get(link) instanceof TrafficWatch watch ? watch.interruption() : null);
   }
 
   private static boolean isInSync(Link link) {

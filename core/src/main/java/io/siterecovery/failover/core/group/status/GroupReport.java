@@ -27,6 +27,7 @@ import io.siterecovery.failover.core.group.power.MigratedVms;
 import io.siterecovery.failover.core.group.power.PowerConflict;
 import io.siterecovery.failover.core.group.power.Sides;
 import io.siterecovery.failover.core.group.power.StuckVms;
+import io.siterecovery.failover.core.loss.LossCaveats;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -38,6 +39,7 @@ import io.siterecovery.failover.core.status.ReportedGroup;
 import io.siterecovery.failover.core.status.RiskRecord;
 import io.siterecovery.model.Availability;
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.FailoverStatus.LossCaveat;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
@@ -467,6 +469,10 @@ public final class GroupReport {
         OverrunPauses.commands(observed, disk -> !availability.mayBeSuspended(disk)),
         observed.replacedDisks(),
         new TerminatingReplicas(observed).all(),
+        observed.activeSite().stream()
+            .flatMap(site -> LossCaveats.ofCrashes(observed.replication(), site).stream())
+            .map(LossCaveat::message)
+            .toList(),
         observed.now());
   }
 
