@@ -71,3 +71,31 @@ metadata:
 spec:
   policyName: zone-owners.siterecovery.trilio.io
   validationActions: [Deny, Audit]
+---
+# A GroupOwnership is the only record of where its group may run, and of the group's members.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: group-ownerships.siterecovery.trilio.io
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [siterecovery.trilio.io]
+        apiVersions: ["*"]
+        operations: [DELETE]
+        resources: [groupownerships]
+  validations:
+    - expression: has(oldObject.spec.holder.unclaimed) || has(namespaceObject.metadata.deletionTimestamp)
+      reason: Forbidden
+      message: >-
+        this GroupOwnership keeps its group from running at both sites. Site Recovery removes it after you have deleted
+        the ProtectionGroup. If the group is frozen, run pgctl unfreeze
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: group-ownerships.siterecovery.trilio.io
+spec:
+  policyName: group-ownerships.siterecovery.trilio.io
+  validationActions: [Deny, Audit]

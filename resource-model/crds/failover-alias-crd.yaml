@@ -339,7 +339,7 @@ spec:
                   - name
                   - cluster
                   - state
-                maxItems: 256
+                maxItems: 768
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
                 - name
@@ -561,7 +561,7 @@ spec:
                       required:
                       - name
                       - reason
-                    maxItems: 256
+                    maxItems: 768
                     x-kubernetes-list-type: map
                     x-kubernetes-list-map-keys:
                     - name

@@ -210,6 +210,26 @@ spec:
                   - time
                   - disks
                 maxItems: 256
+              members:
+                description: "VMs that have joined the group. Each was fenced at the standby site before it was added, and stays until it has been released. Unset until the first VMs have joined."
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name:
+                      description: Name of the VM.
+                      type: string
+                      maxLength: 253
+                    claims:
+                      description: PVCs that lead to its replicated disks at either site.
+                      type: array
+                      items:
+                        type: string
+                      maxItems: 1024
+                  required:
+                  - name
+                  - claims
+                maxItems: 4096
             required:
             - namespace
             - group

@@ -75,6 +75,9 @@ public interface KubernetesApi {
   Future<GenericKubernetesResource> patchStatus(
       ResourceKind kind, String namespace, String name, JsonPatch patch);
 
+  /** Tests a creation, admission policies included. Nothing is stored. */
+  Future<GenericKubernetesResource> dryRunCreate(ResourceKind kind, GenericKubernetesResource object);
+
   /** Tests a patch, admission policies included. Nothing is stored. */
   Future<GenericKubernetesResource> dryRunPatch(
       ResourceKind kind, String namespace, String name, JsonPatch patch);

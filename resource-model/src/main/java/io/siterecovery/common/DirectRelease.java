@@ -1,4 +1,5 @@
 package io.siterecovery.common;
+import io.siterecovery.model.FenceEntries;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.FencingAnnotation;
@@ -59,15 +60,42 @@ public record DirectRelease(
     return !guard.boots().containsAll(boots) || !guard.held().isEmpty();
   }
 
-  /** The VMs that the guard has to hold once these boots are released. */
+  /** The VMs and PVCs that the guard has to hold once these boots are released. */
   public Map<String, Hold> holds(StartGuard guard, Set<String> boots) {
     Set<String> doubted = guard.boots().containsAll(boots) ? guard.held() : guard.vms();
     Set<String> frozen = frozenGroups();
     Map<String, Hold> holds = new TreeMap<>();
     for (String vm : doubted.contains(StartGuard.ALL) ? here.vms().keySet() : doubted) {
-      hold(vm, frozen).ifPresent(hold -> holds.put(vm, hold));
+      (FenceEntries.isVm(vm) ? hold(vm, frozen) : holdOfClaim(vm, frozen))
+          .ifPresent(hold -> holds.put(vm, hold));
     }
     return holds;
+  }
+
+  /** A PVC is released with its VM. */
+  private Optional<Hold> holdOfClaim(String entry, Set<String> frozen) {
+    if (here.fenced().contains(entry)) {
+      return Optional.empty();
+    }
+    Optional<String> vm =
+        ownerships.orElse(List.of()).stream()
+            .flatMap(DirectRelease::members)
+            .filter(member -> member.claims().contains(FenceEntries.name(entry)))
+            .map(GroupOwnershipSpec.Member::name)
+            .findFirst();
+    if (vm.isPresent()) {
+      return hold(vm.get(), frozen);
+    }
+    if (other.isEmpty()) {
+      return UNVERIFIED;
+    }
+    return other.get().fenced().contains(entry)
+        ? Optional.empty()
+        : held("it may have failed over to the other site");
+  }
+
+  private static Stream<GroupOwnershipSpec.Member> members(GroupOwnershipSpec ownership) {
+    return Stream.ofNullable(ownership.members()).flatMap(List::stream);
   }
 
   private Optional<Hold> hold(String vm, Set<String> frozen) {
@@ -80,7 +108,13 @@ public record DirectRelease(
     if (ownerships.isEmpty()) {
       return bySites(vm);
     }
-    List<String> groups = tokens(vm).map(FencingAnnotation::group).toList();
+    List<String> groups =
+        Stream.concat(
+                tokens(vm).map(FencingAnnotation::group),
+                ownerships.get().stream()
+                    .filter(one -> members(one).anyMatch(member -> member.name().equals(vm)))
+                    .map(one -> one.namespace() + "." + one.group()))
+            .toList();
     if (groups.isEmpty()) {
       // It may be joining a group, whose failover has not marked it yet.
       return ownerships.get().stream()

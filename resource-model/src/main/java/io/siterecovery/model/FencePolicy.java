@@ -7,17 +7,33 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * The admission policies of one deployment on a workload cluster. The first denies starting or
- * creating a VM that is listed in its namespace's {@link ApiGroups#FENCE} ConfigMap; halting it is
- * still allowed. The second lets only the deployment's account modify that ConfigMap, except when
+ * The admission policies of one deployment on a workload cluster. The first enforces the
+ * {@link FenceEntries} in each namespace's {@link ApiGroups#FENCE} ConfigMap. It denies starting a
+ * listed VM, and creating any VMI, pod or clone that names a listed PVC. Halting a VM is still
+ * allowed. The second lets only the deployment's account modify that ConfigMap, except when
  * its namespace is being deleted. The others are {@link OrdererPolicy}, {@link MigrationPolicy} and
  * {@link StartGuardPolicy}.
  *
  * <p>They are installed up front, because a new policy takes a second to become effective, whereas
- * a change to the ConfigMap applies to the next write. The deployment's account is not exempt,
- * because it verifies the fence with a dry-run start.
+ * a change to the ConfigMap applies to the next write. The deployment's account is not exempt.
  */
 public final class FencePolicy {
+
+  /** Part of each denial by the fence. */
+  public static final String DENIAL = "fenced by Site Recovery";
+
+  /**
+   * Shows whether an API server enforces entries of the fence: it denies the creation of a
+   * ConfigMap with this name if the fence has all of its keys. The control plane asks with a dry
+   * run. Unlike a VM or a pod, a ConfigMap passes no webhook that could deny it first.
+   */
+  public static final String PROBE = ApiGroups.FENCE + "-probe";
+
+  /** How to give a site before Kubernetes 1.30 the API of these policies. */
+  public static final String HOW_TO_ENABLE =
+      "upgrade Kubernetes to 1.30 or later, or start its API servers with"
+          + " --feature-gates=ValidatingAdmissionPolicy=true and"
+          + " --runtime-config=admissionregistration.k8s.io/v1beta1=true";
 
   private static final String GUARD = "site-recovery-fence-guard-";
 
@@ -27,17 +43,18 @@ public final class FencePolicy {
    * @param namespaces the deployment's namespaces on that cluster; empty: all
    * @param account the user name that the deployment's kubeconfig authenticates as; only it may
    *     write the ConfigMap
+   * @param otherSite the name of the deployment's other cluster, for messages
    * @return policies first, then their bindings; each has the label {@link
    *     ApiGroups#DEPLOYMENT_LABEL}, so one request finds all of a kind
    */
-  public static List<PolicyObject> of(String deployment, List<String> namespaces, String account) {
-    String fence = fenceName(deployment);
+  public static List<PolicyObject> of(String deployment, List<String> namespaces, String account, String otherSite) {
+ String fence = fenceName(deployment);
     String guard = guardName(deployment);
     String orderer = OrdererPolicy.name(deployment);
     String migration = MigrationPolicy.name(deployment);
     List<PolicyObject> all =
         List.of(
-            fence(fence, namespaces),
+            fence(fence, namespaces, otherSite),
             guard(guard, namespaces, account),
             OrdererPolicy.policy(orderer, namespaces),
             fenceBinding(fence),
@@ -99,40 +116,101 @@ public final class FencePolicy {
     }
   }
 
-  private static PolicyObject fence(String name, List<String> namespaces) {
+
+  private static PolicyObject fence(String name, List<String> namespaces, String otherSite) {
     ObjectNode policy = object(ResourceKind.ADMISSION_POLICY, name);
     ObjectNode spec = policy.putObject("spec").put("failurePolicy", "Fail");
     spec.putObject("paramKind").put("apiVersion", "v1").put("kind", "ConfigMap");
     ArrayNode rules = constraints(spec, namespaces);
     rule(rules, "kubevirt.io", "*", "virtualmachines", "CREATE", "UPDATE");
     rule(rules, "kubevirt.io", "*", "virtualmachineinstances", "CREATE");
+    rule(rules, "", "v1", "pods", "CREATE").withArray("resources").add("persistentvolumeclaims");
+    rule(rules, "", "v1", "configmaps", "CREATE").putArray("resourceNames").add(PROBE);
     ArrayNode variables = spec.putArray("variables");
-    variable(
-        variables, "vmName", "has(object.metadata.name) ? object.metadata.name : request.name");
-    variable(variables, "isVmi", "request.resource.resource == 'virtualmachineinstances'");
+    variable(variables, "kind", "request.kind.kind");
+    variable(variables, "isVm", "variables.kind == 'VirtualMachine'");
+    // Finalizers and labels of a fenced VM that still runs must stay writable.
     variable(
         variables,
-        "halted",
-        "!variables.isVmi && ((has(object.spec.running) && !object.spec.running)"
-            + " || (has(object.spec.runStrategy)"
-            + " && object.spec.runStrategy == 'Halted'))");
-    // Finalizers and labels of a fenced VM that still runs must stay writable.
-    variable(variables, "specUnchanged", "oldObject != null && object.spec == oldObject.spec");
-    spec.putArray("validations")
-        .addObject()
-        .put(
-            "expression",
-            "!has(params.data) || !(variables.vmName in params.data)"
-                + " || variables.halted || variables.specUnchanged")
-        .put("reason", "Forbidden")
-        .put(
-            "messageExpression",
-            "(variables.isVmi ? 'VMI ' : 'VM ') + request.namespace + '/'"
-                + " + variables.vmName + ' is fenced by Site Recovery ('"
-                + " + params.data[variables.vmName] + '): this cluster is not the active site"
-                + " of its ProtectionGroup. To run it here, request a failover'");
+        "isHarmless",
+        "!has(params.data) || (variables.isVm && ((has(object.spec.running) && !object.spec.running)"
+            + " || (has(object.spec.runStrategy) && object.spec.runStrategy == 'Halted')"
+            + " || (oldObject != null && object.spec == oldObject.spec)))");
+    variable(
+        variables, "vmName", "has(object.metadata.name) ? object.metadata.name : request.name");
+    variable(
+        variables,
+        "guest",
+        "variables.isVm && has(object.spec.template) && has(object.spec.template.spec)"
+            + " ? object.spec.template.spec : object.spec");
+    variable(
+        variables,
+        "claims",
+        "variables.kind == 'ConfigMap' ? [] : variables.kind == 'PersistentVolumeClaim' ? %s + %s : %s"
+            .formatted(clonedPvc("dataSource"), clonedPvc("dataSourceRef"), pvcs("variables.guest")));
+    variable(
+        variables,
+        "isHolder",
+        "variables.kind == 'Pod' && has(object.metadata.labels)"
+            + " && 'drbd.io/resource' in object.metadata.labels");
+    variable(
+        variables,
+        "entries",
+        "(%s + (variables.isHolder ? [] : %s)).filter(entry, entry in params.data)"
+            .formatted(
+                entries("variables.claims", FenceEntries.CLAIM),
+                entries("variables.claims", FenceEntries.BACKING)));
+    ArrayNode validations = spec.putArray("validations");
+    denyUnless(
+        validations,
+        "!variables.kind.startsWith('VirtualMachine') || !(variables.vmName in params.data)",
+        "(variables.isVm ? 'VM ' : 'VMI ') + request.namespace + '/' + variables.vmName + ' is "
+            + DENIAL
+            + " (' + params.data[variables.vmName] + '): this cluster is not the active site"
+            + " of its ProtectionGroup. To run it here, request a failover'");
+    denyUnless(
+        validations,
+        "size(variables.entries) == 0",
+        ("'PVC ' + request.namespace + '/' + variables.entries[0].substring(%d) + ' is %s ('"
+                + " + params.data[variables.entries[0]] + '): the active site of its disk is %s,"
+                + " unless it is failing over. To look at its data here, run: pgctl test GROUP -n '"
+                + " + request.namespace")
+            .formatted(FenceEntries.CLAIM.length(), DENIAL, quoted(otherSite)));
+    denyUnless(
+        validations,
+        "variables.kind != 'ConfigMap' || !has(object.data)"
+            + " || !object.data.all(entry, entry in params.data)",
+        "'these entries are " + DENIAL + "'");
     return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
   }
+
+  private static void denyUnless(ArrayNode validations, String expression, String message) {
+    validations
+        .addObject()
+        .put("expression", "variables.isHarmless || " + expression)
+        .put("reason", "Forbidden")
+        .put("messageExpression", message);
+  }
+
+  /** An expression for the names of the PVCs in the spec of a pod or a VMI. */
+  static String pvcs(String spec) {
+    return ("(has(%1$s.volumes) ? %1$s.volumes"
+            + ".filter(v, has(v.persistentVolumeClaim) || has(v.dataVolume))"
+            + ".map(v, has(v.dataVolume) ? v.dataVolume.name : v.persistentVolumeClaim.claimName) : [])")
+        .formatted(spec);
+  }
+
+  private static String clonedPvc(String field) {
+    return "(has(%1$s) && %1$s.kind == 'PersistentVolumeClaim' ? [%1$s.name] : [])"
+        .formatted("object.spec." + field);
+  }
+
+  /** An expression for the {@link FenceEntries} of a list of PVCs. */
+  static String entries(String claims, String prefix) {
+    return "%1$s.map(name, '%2$s' + (size(name) > %3$d ? string(name).substring(0, %3$d) : string(name)))"
+        .formatted(claims, prefix, FenceEntries.MAX_NAME);
+  }
+
 
   private static PolicyObject guard(String name, List<String> namespaces, String account) {
     ObjectNode policy = object(ResourceKind.ADMISSION_POLICY, name);

@@ -66,7 +66,20 @@ public record GroupOwnershipSpec(
                 "VMs that a failover has recovered from a snapshot. Each stays fenced "
                     + "until the control plane has given it the restored disks, and is then removed from this list.",
             maxItems = Names.MEMBERS)
-        @Nullable List<FailoverSpec.FromSnapshot> fromSnapshots) {
+        @Nullable List<FailoverSpec.FromSnapshot> fromSnapshots,
+    @Schema(
+            value =
+                "VMs that have joined the group. Each was fenced at the standby site before it was "
+                    + "added, and stays until it has been released. Unset until the first VMs have joined.",
+            maxItems = 4096)
+        @Nullable List<Member> members) {
+
+  /** A VM that has joined the group. */
+  public record Member(
+      @Schema(value = "Name of the VM.", maxLength = Names.SUBDOMAIN_LENGTH) String name,
+      @Schema(value = "PVCs that lead to its replicated disks at either site.", maxItems = 1024)
+          List<String> claims) {}
+
 
   @Rule(
       value =

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
  * StartGuardPolicy} lets a protected VM start only while every node runs a released boot.
  *
  * @param enforced whether the cluster has that policy; without it, node agents keep their taint
- * @param vms the protected VMs
+ * @param vms the protected VMs and their PVCs, as {@link FenceEntries}
  * @param boots the boot IDs after which the owner of each VM was checked
- * @param held the VMs for which that check has not passed yet
+ * @param held those for which that check has not passed yet
  */
 public record StartGuard(boolean enforced, Set<String> vms, Set<String> boots, Set<String> held) {
 
-  /** Stands for all VMs of the namespace, in place of a list that is too long. */
+  /** Stands for all VMs and PVCs of the namespace, in place of a list that is too long. */
   public static final String ALL = "*";
 
   /** An object has room for 256 KiB of annotations. */

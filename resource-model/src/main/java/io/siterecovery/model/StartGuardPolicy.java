@@ -7,12 +7,17 @@ import java.util.List;
 
 /**
  * The admission policy that enforces a {@link StartGuard}. It denies scheduling a protected VM's
- * pod, which would open the disks, and booting the guest of a pod that was scheduled earlier.
+ * pod, which would open the disks, and booting the guest of a pod that was scheduled earlier. A
+ * binding does not show a pod's volumes, so any other pod that names a protected PVC is denied when
+ * it is created.
  *
  * <p>Every Node is a parameter and must pass, not only the VM's own: after a power cut, a node that
  * is still off looks Ready and shows its old boot ID.
  */
 public final class StartGuardPolicy {
+
+  private static final String IS_LAUNCHER =
+      "object.metadata.name.startsWith('virt-launcher-') && size(object.metadata.name) > 20";
 
   public static String name(String deployment) {
     return "site-recovery-start-guard-" + deployment;
@@ -24,8 +29,7 @@ public final class StartGuardPolicy {
     spec.putObject("paramKind").put("apiVersion", "v1").put("kind", "Node");
     ArrayNode rules = FencePolicy.constraints(spec, namespaces);
     FencePolicy.rule(rules, "", "v1", "pods/binding", "CREATE")
-        .withArray("resources")
-        .add("bindings");
+        .withArray("resources").add("bindings").add("pods");
     FencePolicy.rule(rules, "kubevirt.io", "*", "virtualmachineinstances", "UPDATE")
         .withArray("resources")
         .add("virtualmachineinstances/status");
@@ -43,9 +47,10 @@ public final class StartGuardPolicy {
         .put("name", "starts-a-vm")
         .put(
             "expression",
-            "request.operation == 'CREATE'"
-                + " ? object.metadata.name.startsWith('virt-launcher-')"
-                + " && size(object.metadata.name) > 20"
+            "request.kind.kind == 'Pod' ? size("
+                + FencePolicy.pvcs("object.spec")
+                + ") > 0 : request.operation == 'CREATE' ? "
+                + IS_LAUNCHER
                 + " : has(object.status) && has(object.status.nodeName)"
                 + " && !(has(oldObject.status) && has(oldObject.status.nodeName))");
     ArrayNode variables = spec.putArray("variables");
@@ -64,6 +69,17 @@ public final class StartGuardPolicy {
         variables, "boots", annotation("namespaceObject", StartGuard.bootsKey(deployment)));
     FencePolicy.variable(
         variables, "held", annotation("namespaceObject", StartGuard.heldKey(deployment)));
+    // KubeVirt would back off for minutes if it could not create a pod, so a protected VM's own pod
+    // waits for its binding.
+    FencePolicy.variable(
+        variables,
+        "entries",
+        ("request.kind.kind != 'Pod' ? [variables.entry]"
+                + " : %s && (variables.vms == '%s' || (',' + variables.vms + ',').contains(variables.entry)) ? []"
+                + " : %s.map(entry, ',' + entry + ',')")
+            .formatted(
+                IS_LAUNCHER, StartGuard.ALL,
+                FencePolicy.entries(FencePolicy.pvcs("object.spec"), FenceEntries.CLAIM)));
     FencePolicy.variable(variables, "manual", annotation("params", ApiGroups.DRBD_RELEASE));
     FencePolicy.variable(
         variables,
@@ -80,7 +96,8 @@ public final class StartGuardPolicy {
         .put("reason", "Forbidden")
         .put(
             "messageExpression",
-            "'the protected VM cannot start: ' + (variables.boots.contains(variables.boot)"
+            "(request.kind.kind == 'Pod' ? 'the pod cannot open a protected disk: '"
+                + " : 'the protected VM cannot start: ') + (variables.boots.contains(variables.boot)"
                 + " ? 'a node' : 'node ' + params.metadata.name) + ' has booted, and Site"
                 + " Recovery has not yet confirmed that this cluster is the active site of"
                 + " the VM. Run pgctl status'");
@@ -93,9 +110,10 @@ public final class StartGuardPolicy {
   }
 
   private static String lists(String variable) {
-    return "(variables.%s == '%s' || (',' + variables.%s + ',').contains(variables.entry))"
-        .formatted(variable, StartGuard.ALL, variable);
+    return "variables.entries.exists(entry, variables.%1$s == '%2$s' || (',' + variables.%1$s + ',').contains(entry))"
+        .formatted(variable, StartGuard.ALL);
   }
+
 
   private StartGuardPolicy() {}
 }

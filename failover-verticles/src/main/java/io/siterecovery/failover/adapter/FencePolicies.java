@@ -1,4 +1,5 @@
 package io.siterecovery.failover.adapter;
+import java.util.TreeMap;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -85,7 +86,7 @@ public final class FencePolicies {
   }
 
   /**
-   * Installs the policies. If the API server does not serve the kind, fencing is reactive.
+   * Installs the policies. If the cluster refuses them, its groups report that.
    *
    * @param namespaces of the deployment on this cluster; null: all
    */
@@ -151,6 +152,22 @@ public final class FencePolicies {
         .map(there -> there && !hasStoppedCache(new ClusterId(cluster.name())));
   }
 
+  /** Whether a cluster's API server enforces all of these entries of a namespace's fence now. */
+  public static Future<Boolean> enforces(KubernetesApi cluster, String namespace, Set<String> entries) {
+    Map<String, String> data = new TreeMap<>();
+    entries.forEach(entry -> data.put(entry, ""));
+    return cluster
+        .dryRunCreate(
+            ResourceKind.CONFIG_MAP,
+            ResponseFacts.object(
+                ResourceKind.CONFIG_MAP, namespace, FencePolicy.PROBE, Map.of(), Map.of("data", data)))
+        .map(false)
+        .recover(e ->
+            is(e, Reason.FORBIDDEN) || is(e, Reason.INVALID) || is(e, Reason.NOT_FOUND) || is(e, Reason.ALREADY_EXISTS)
+                ? Future.succeededFuture(String.valueOf(e.getMessage()).contains(FencePolicy.DENIAL))
+                : Future.failedFuture(e));
+  }
+
   private static KubernetesFailure unknownUser() {
     return new KubernetesFailure(
         Reason.NOT_FOUND,
@@ -169,7 +186,7 @@ public final class FencePolicies {
         .addKeyValue("cluster", cluster.name())
         .addKeyValue("reason", String.valueOf(e.getMessage()))
         .log(
-            "cannot install the fencing admission policy; fenced VMs that start on this cluster will be stopped instead");
+            "cannot install the fencing admission policy, so no disk is copied to this cluster and planned failovers are refused");
     return Future.succeededFuture();
   }
 
@@ -183,13 +200,14 @@ public final class FencePolicies {
 
   private Future<Void> install(
       KubernetesApi cluster, String user, List<String> namespaces, String version) {
+    String otherSite = cluster.name().equals(tenant.primary()) ? tenant.dr() : tenant.primary();
     Future<List<JsonNode>> policies = present(cluster, ResourceKind.ADMISSION_POLICY, version);
     Future<List<JsonNode>> bindings =
         present(cluster, ResourceKind.ADMISSION_POLICY_BINDING, version);
     return Future.all(policies, bindings)
         .compose(_ -> {
           Future<Void> done = Future.succeededFuture();
-          for (PolicyObject policy : FencePolicy.of(tenant.name(), namespaces, user)) {
+          for (PolicyObject policy : FencePolicy.of(tenant.name(), namespaces, user, otherSite)) {
             boolean binds = policy.kind().equals(ResourceKind.ADMISSION_POLICY_BINDING);
             if (binds
                 && hasStoppedCache(new ClusterId(cluster.name()))

@@ -35,16 +35,16 @@ public final class FenceWrites {
 
   /**
    * @param observed the fencing tokens that were observed
-   * @param desired the desired fencing tokens; a VM without one is unfenced
+   * @param desired the desired fencing tokens; an entry without one is unfenced
    */
   private record PendingChange(
-      Set<String> vms,
+      Set<String> entries,
       Map<String, String> observed,
       Map<String, String> desired,
       Promise<Void> done) {
 
     boolean isStillValid(Map<String, String> tokens) {
-      return vms.stream().allMatch(vm -> Objects.equals(observed.get(vm), tokens.get(vm)));
+      return entries.stream().allMatch(entry -> Objects.equals(observed.get(entry), tokens.get(entry)));
     }
   }
 
@@ -57,27 +57,27 @@ public final class FenceWrites {
     this.view = view;
   }
 
-  /** Fences VMs with a fencing token. */
+  /** Fences VMs and PVCs with a fencing token. */
   public Future<?> fence(
       ClusterId cluster,
       String namespace,
       Optional<FenceFact> observed,
-      Set<String> vms,
+      Set<String> entries,
       String token) {
     Map<String, String> wanted = new TreeMap<>();
-    vms.forEach(vm -> wanted.put(vm, token));
+    entries.forEach(entry -> wanted.put(entry, token));
     return write(
         new FenceRef(cluster, namespace),
         new PendingChange(
-            vms, observed.map(FenceFact::claims).orElse(Map.of()), wanted, Promise.promise()));
+            entries, observed.map(FenceFact::claims).orElse(Map.of()), wanted, Promise.promise()));
   }
 
-  /** Unfences VMs, provided that their fencing tokens are still the observed ones. */
+  /** Unfences VMs and PVCs, provided that their fencing tokens are still the observed ones. */
   public Future<?> unfence(
-      ClusterId cluster, String namespace, FenceFact observed, Set<String> vms) {
+      ClusterId cluster, String namespace, FenceFact observed, Set<String> entries) {
     return write(
         new FenceRef(cluster, namespace),
-        new PendingChange(vms, observed.claims(), Map.of(), Promise.promise()));
+        new PendingChange(entries, observed.claims(), Map.of(), Promise.promise()));
   }
 
   private Future<?> write(FenceRef ref, PendingChange change) {
@@ -92,19 +92,13 @@ public final class FenceWrites {
   }
 
   private void write(FenceRef ref, List<PendingChange> changes) {
-    Optional<FenceFact> fence =
-        view.get(
-            FenceFact.class,
-            ref.cluster().name(),
-            ResourceKind.CONFIG_MAP,
-            ref.namespace(),
-            ApiGroups.FENCE);
+    Optional<FenceFact> fence = view.fence(ref.cluster().name(), ref.namespace());
     Map<String, String> tokens = fence.map(FenceFact::claims).orElse(Map.of());
     Set<String> taken = new HashSet<>();
     List<PendingChange> now = new ArrayList<>();
     for (PendingChange change : changes) {
-      if (change.isStillValid(tokens) && change.vms().stream().noneMatch(taken::contains)) {
-        taken.addAll(change.vms());
+      if (change.isStillValid(tokens) && change.entries().stream().noneMatch(taken::contains)) {
+        taken.addAll(change.entries());
         now.add(change);
       } else {
         change.done().complete();
@@ -158,10 +152,10 @@ public final class FenceWrites {
     Map<String, String> added = new TreeMap<>();
     for (PendingChange change : changes) {
       added.putAll(change.desired());
-      for (String vm : change.vms()) {
-        String token = fence.claims().get(vm);
-        if (!change.desired().containsKey(vm) && token != null) {
-          String path = "/data/" + JsonPatch.escape(vm);
+      for (String entry : change.entries()) {
+        String token = fence.claims().get(entry);
+        if (!change.desired().containsKey(entry) && token != null) {
+          String path = "/data/" + JsonPatch.escape(entry);
           patch.test(path, token).remove(path);
         }
       }
@@ -169,7 +163,7 @@ public final class FenceWrites {
     if (fence.claims().isEmpty() && !added.isEmpty()) {
       patch.add("/data", added);
     } else {
-      added.forEach((vm, token) -> patch.add("/data/" + JsonPatch.escape(vm), token));
+      added.forEach((entry, token) -> patch.add("/data/" + JsonPatch.escape(entry), token));
     }
     return ResponseFacts.evictIfNotFound(
             view,

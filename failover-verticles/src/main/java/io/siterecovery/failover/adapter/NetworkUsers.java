@@ -1,7 +1,6 @@
 package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.group.network.UnusedCopies;
@@ -9,7 +8,6 @@ import io.siterecovery.failover.core.network.PodSelection;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.vertx.core.Future;
 import java.util.List;
@@ -39,7 +37,7 @@ public record NetworkUsers(Ports ports, TenantView view, ClusterId site, String 
     return new UnusedCopies(
         namespace,
         view.network().at(site, namespace),
-        view.get(FenceFact.class, site.name(), ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
+        view.fence(site.name(), namespace)
             .map(fence -> withOriginal(fence.claims().keySet()))
             .orElse(Set.of()));
   }

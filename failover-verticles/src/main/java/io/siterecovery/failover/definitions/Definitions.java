@@ -171,7 +171,9 @@ public final class Definitions implements Capability {
       // What was rejected for the lack of the namespace need not wait for its retry.
       caches.remove(group);
     }
-    if (!await(guarded.apply(group))) {
+    // The writes of the fence and of the members enqueue the group again.
+    if ((noNamespace.isEmpty() && !observed.membership().orElseThrow().isSettled())
+        || !await(guarded.apply(group))) {
       return Optional.empty();
     }
     IncludedResources included = included(observed, direction.get());

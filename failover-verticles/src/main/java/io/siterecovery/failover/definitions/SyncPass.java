@@ -1,4 +1,7 @@
 package io.siterecovery.failover.definitions;
+import java.util.Map;
+import java.util.HashMap;
+import io.siterecovery.failover.adapter.FencePolicies;
 
 import static io.vertx.core.Future.await;
 
@@ -62,7 +65,8 @@ final class SyncPass {
   private final SyncAnnotations marks;
   private final Ownership decidedOn;
   private final KeptAddresses addresses;
-  private @Nullable Future<Boolean> ownershipUnchanged;
+  private final Map<String, Future<Boolean>> fenced = new HashMap<>();
+ private @Nullable Future<Boolean> ownershipUnchanged;
 
   SyncPass(
       DeploymentServices services,
@@ -192,13 +196,16 @@ final class SyncPass {
         yield Future.succeededFuture();
       }
       case Step.Create(var copy) ->
-          write(
-                  isOwnershipUnchanged(),
-                  pair,
-                  "created",
-                  List.of(),
-                  () -> writes.create(memory.direction.to(), pair.id(), copy))
-              .compose(made -> compareResponse(pair, policy, source, made));
+          ifFenced(
+              pair,
+              () ->
+                  write(
+                          isOwnershipUnchanged(),
+                          pair,
+                          "created",
+                          List.of(),
+                          () -> writes.create(memory.direction.to(), pair.id(), copy))
+                      .compose(made -> compareResponse(pair, policy, source, made)));
       case Step.Update repair when memory.isReverted(pair, runtime.now()) -> {
         memory.postpone(
             pair,
@@ -285,6 +292,37 @@ final class SyncPass {
     return source.isPresent() && found.isPresent()
         ? marks.record(pair.id(), source.get(), found.get())
         : Future.succeededFuture();
+  }
+
+  /**
+   * A site can open a disk only through the PV and the PVC that are created here. So neither is
+   * created until that site's API server has shown that it enforces their fence.
+   */
+  private Future<Void> ifFenced(DefinitionPair pair, Supplier<Future<Void>> create) {
+    ResourceKind kind = pair.id().kind();
+    ClusterId to = memory.direction.to();
+    Set<String> entries =
+        observed.site(to).flatMap(site -> site.member(pair.vm())).map(Member::diskEntries).orElse(Set.of());
+    if (entries.isEmpty()
+        || !(kind.equals(ResourceKind.PERSISTENT_VOLUME) || kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM))) {
+      return create.get();
+    }
+    return fenced
+        .computeIfAbsent(
+            pair.vm(),
+            _ -> FencePolicies.enforces(services.ports().cluster(to.name()), group.namespace(), entries))
+        .compose(holds -> {
+          if (holds) {
+            return create.get();
+          }
+          memory.postpone(
+              pair,
+              new SyncProblem.Missing(
+                  pair.id(), "is not synced until %s enforces its fence".formatted(to), false),
+              SyncRetry.Cause.TRANSIENT,
+              runtime.now());
+          return Future.succeededFuture();
+        });
   }
 
   /** Writes unless a running workload outside the group uses the object. */

@@ -31,7 +31,7 @@ record FailoverAdapters(
     return new FailoverAdapters(
         new FailoverRecords(services.tenant()),
         new FailoverStore(services.store(TypedKind.FAILOVER)),
-        new FailoverEffects(ports, services.policies(), view),
+        new FailoverEffects(ports, services.policies()),
         services.groupObjects(),
         new NodeTaints(ports, view),
         services.ownerships(),

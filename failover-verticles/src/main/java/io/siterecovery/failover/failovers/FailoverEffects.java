@@ -1,10 +1,7 @@
 package io.siterecovery.failover.failovers;
 
 import io.siterecovery.events.Topics;
-import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.adapter.FencePolicies;
-import io.siterecovery.failover.adapter.ResponseFacts;
 import io.siterecovery.failover.adapter.RunningVms;
 import io.siterecovery.failover.core.failover.Observation.Fence;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -15,17 +12,11 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.runtime.Ports;
-import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ResourceKind;
-import io.siterecovery.platform.JsonPatch;
 import io.siterecovery.platform.KubernetesApi;
-import io.siterecovery.platform.KubernetesFailure;
-import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -37,41 +28,35 @@ public final class FailoverEffects {
 
   private final Ports ports;
   private final FencePolicies policies;
-  private final TenantView view;
 
-  public FailoverEffects(Ports ports, FencePolicies policies, TenantView view) {
+
+  public FailoverEffects(Ports ports, FencePolicies policies) {
     this.ports = ports;
     this.policies = policies;
-    this.view = view;
+    
   }
 
   /**
-   * Tests the fence with a dry-run start of a fenced VM, which only the fence denies.
+   * Tests whether a site enforces the entries that the group has in its fence.
    *
    * @return UNTRIED while the policy exists but is not enforced yet
    */
   public Future<Fence> tryFence(GroupId group, Site site) {
-    Optional<Member> some = site.members().stream().filter(m -> m.vm().isPresent()).findFirst();
-    if (some.isEmpty()) {
-      return Future.succeededFuture(Fence.REACTIVE);
-    }
     KubernetesApi cluster = ports.cluster(site.cluster().name());
-    String name = some.get().name();
-    VirtualMachineFact vm = some.get().vm().orElseThrow();
-    return ResponseFacts.evictIfNotFound(
-            view,
-            vmKey(cluster, group, name),
-            cluster.dryRunPatch(
-                ResourceKind.VIRTUAL_MACHINE, group.namespace(), name, startPatch(vm)))
-        .compose(_ -> fenceIfAdmitted(cluster))
-        .recover(e ->
-            isDeniedByFence(e) ? Future.succeededFuture(Fence.HOLDS) : fenceAfterError(e, cluster));
+    Set<String> entries =
+        site.members().stream()
+            .flatMap(member -> member.fenceEntries().stream())
+            .filter(site::fences)
+            .collect(Collectors.toSet());
+    return FencePolicies.enforces(cluster, group.namespace(), entries)
+        .compose(holds ->
+            holds
+                ? Future.succeededFuture(Fence.HOLDS)
+                : policies.check(cluster).map(there -> there ? Fence.UNTRIED : Fence.NOT_ENFORCED));
   }
 
-  private static FactKey vmKey(KubernetesApi cluster, GroupId group, String name) {
-    return new FactKey(
-        cluster.name(), ResourceKind.VIRTUAL_MACHINE.qualified(), group.namespace(), name);
-  }
+
+
 
   /**
    * Reads the end offset of each site's agent topic. The topic name comes from the cluster's
@@ -100,30 +85,13 @@ public final class FailoverEffects {
         ports.cluster(site.cluster().name()), group.namespace(), vms, volumes);
   }
 
-  private static JsonPatch startPatch(VirtualMachineFact vm) {
-    if (vm.runStrategy() == null) {
-      return JsonPatch.create().remove("/spec/running").add("/spec/runStrategy", "Always");
-    }
-    String other = vm.runStrategy().equals("Always") ? "RerunOnFailure" : "Always";
-    return JsonPatch.create().replace("/spec/runStrategy", other);
-  }
 
-  private Future<Fence> fenceIfAdmitted(KubernetesApi cluster) {
-    return policies.check(cluster).map(there -> there ? Fence.UNTRIED : Fence.REACTIVE);
-  }
 
-  private Future<Fence> fenceAfterError(Throwable e, KubernetesApi cluster) {
-    boolean responded =
-        e instanceof KubernetesFailure f
-            && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID);
-    return responded ? fenceIfAdmitted(cluster) : Future.failedFuture(e);
-  }
 
-  private static boolean isDeniedByFence(Throwable e) {
-    return e instanceof KubernetesFailure f
-        && (f.reason() == Reason.FORBIDDEN || f.reason() == Reason.INVALID)
-        && f.message().contains("fenced by Site Recovery");
-  }
+
+
+
+
 
   private Future<?> topicEnds(Site site, GroupObservation observed, Map<String, Long> ends) {
     Set<String> siteIds =

@@ -68,14 +68,13 @@ final class FailoverMemory {
   }
 
   /**
-   * Falls back to reactive fencing if the policy exists but is still not enforced after the
-   * timeout.
+   * Gives up if the policy exists but is still not enforced after the timeout.
    */
   void fenceTried(Fence found, Instant now) {
     Instant since = Objects.requireNonNullElse(fenceTriedSince, now);
     fenceTriedSince = since;
     boolean late = now.isAfter(since.plus(POLICY_PROPAGATION_TIMEOUT));
-    fence = found == Fence.UNTRIED && late ? Fence.REACTIVE : found;
+    fence = found == Fence.UNTRIED && late ? Fence.NOT_ENFORCED : found;
   }
 
   /** No event signals that a new policy has become effective, so it is polled. */

@@ -192,7 +192,7 @@ record ProgressReports(FailoverObserver observer, String tenant) {
     return switch (fence) {
       case UNTRIED -> null;
       case HOLDS -> "Admission";
-      case REACTIVE -> "Reactive";
+      case NOT_ENFORCED -> "NotEnforced";
     };
   }
 }

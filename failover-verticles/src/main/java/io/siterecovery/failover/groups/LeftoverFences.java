@@ -1,4 +1,5 @@
 package io.siterecovery.failover.groups;
+import io.siterecovery.failover.view.LeftoverClaim;
 
 import static io.vertx.core.Future.await;
 
@@ -24,13 +25,16 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes each {@link LeftoverFence}. It works by namespace, because their groups may be gone. */
+/** Removes each {@link LeftoverFence} and {@link LeftoverClaim}. It works by namespace, because their groups may be gone. */
 public final class LeftoverFences implements Capability {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeftoverFences.class);
 
   /** A leftover can also wait for its group or for a sync, whose end need not change its VM. */
   private static final Duration RECHECK = Duration.ofSeconds(10);
+
+  /** Finding the leftover PVCs reads the whole fence, so it is not done for each change. */
+  private static final Duration CLAIMS_DELAY = Duration.ofSeconds(1);
 
   private final TenantRuntime runtime;
   private final GroupViews views;
@@ -56,10 +60,12 @@ public final class LeftoverFences implements Capability {
     for (Change change : batch.changes()) {
       if (change instanceof Change.Machines(var namespace, var vms)) {
         enqueueIfLeftover(namespace, vms);
+        queue.enqueueAfter(namespace, CLAIMS_DELAY);
       } else if (change instanceof Change.Running(var namespace, var vms)) {
         enqueueIfLeftover(namespace, vms);
       } else if (change instanceof Change.GroupSpec(var group, var vms)) {
         enqueueIfLeftover(group.namespace(), vms);
+queue.enqueueAfter(group.namespace(), CLAIMS_DELAY);
       } else if (change instanceof Change.Namespace(var name)) {
         queue.enqueue(name);
       }
@@ -88,6 +94,14 @@ public final class LeftoverFences implements Capability {
             .addKeyValue("cluster", entry.site())
             .log("unfencing a VM that is in no group");
         running.add(effects.unfenceLast(group, removal.get()));
+      }
+    }
+    for (LeftoverClaim claim : views.leftoverClaims(namespace)) {
+      GroupId group = claim.group();
+      if (views.isInOperation(group) || isSyncing.test(group)) {
+        isWaiting = true;
+      } else if (runtime.mayActFor(group, views.ownership(group))) {
+        running.add(effects.unfence(claim));
       }
     }
     await(Future.join(running));

@@ -1,4 +1,7 @@
 package io.siterecovery.failover.groups;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
+import io.siterecovery.failover.view.LeftoverClaim;
+import io.siterecovery.model.FenceEntries;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -77,8 +80,8 @@ public final class MemberRemovalEffects {
       case MemberRemoval.Step.Unfence(var at, var observed, var vms) ->
           ready(() -> fences.unfence(at, group.namespace(), observed, vms));
       case MemberRemoval.Step.UnfenceLast last -> ready(() -> unfenceLast(group, last));
-      case MemberRemoval.Step.ForgetLeftBehind(var observed, var vms) ->
-          ready(() -> ownerships.write(group, observed, observed.ownership().recalled(vms)));
+      case MemberRemoval.Step.Forget(var observed, var vms) ->
+          ready(() -> ownerships.write(group, observed, observed.ownership().without(vms)));
       case MemberRemoval.Step.RetireOwnership(var observed) ->
           ready(() -> ownerships.write(group, observed, observed.ownership().retired()));
       case MemberRemoval.Step.ForgetOwnership(var observed) ->
@@ -105,6 +108,27 @@ public final class MemberRemovalEffects {
             absent.isEmpty()
                 ? Future.succeededFuture()
                 : fences.unfence(step.at(), group.namespace(), step.observed(), absent));
+  }
+
+  /** Asks both sites first. If a watch lags, a disk could otherwise be open at both. */
+  Future<?> unfence(LeftoverClaim claim) {
+    String namespace = claim.group().namespace();
+    ObjectRef pvc =
+        new ObjectRef(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, FenceEntries.name(claim.entry()));
+    Future<Boolean> primary = isCurrent(ports.primary(), pvc);
+    Future<Boolean> dr = isCurrent(ports.dr(), pvc);
+    return Future.all(primary, dr)
+        .compose(_ ->
+            primary.result() && dr.result()
+                ? fences.unfence(claim.site(), namespace, claim.fence(), Set.of(claim.entry()))
+                : Future.succeededFuture());
+  }
+
+  private Future<Boolean> isCurrent(KubernetesApi cluster, ObjectRef object) {
+    String seen = view.resourceVersion(cluster.name(), object);
+    return cluster
+        .get(object.kind(), object.namespace(), object.name())
+        .map(found -> seen.equals(found.map(it -> it.getMetadata().getResourceVersion()).orElse("")));
   }
 
   private Future<Set<String>> absent(ClusterId at, String namespace, Set<String> vms) {

@@ -195,6 +195,10 @@ public final class ProtectionGroups implements Capability {
     if (wanted.stream().anyMatch(ProtectionGroups::assignsFirstSite) && !mayBegin(observed)) {
       return Optional.empty();
     }
+    if (wanted.stream().anyMatch(effect -> addsMembers(effect, observed))
+        && !await(guarded.apply(group))) {
+      return Optional.empty();
+    }
     if (wanted.stream().anyMatch(e -> starts(e) || e instanceof GroupEffect.DeleteCopy)
         && !isOwnershipUnchanged(group, observed)) {
       return Optional.empty();
@@ -223,6 +227,16 @@ public final class ProtectionGroups implements Capability {
   private static boolean assignsFirstSite(GroupEffect effect) {
     return effect instanceof GroupEffect.WriteOwnership write
         && write.observed().ownership().owner() instanceof Owner.Unclaimed;
+  }
+
+  /** A VM that is fenced at the standby site can fail over, so the start guard has to list it first. */
+  private static boolean addsMembers(GroupEffect effect, GroupObservation observed) {
+    return effect instanceof GroupEffect.Fence fence
+        && observed
+            .membership()
+            .filter(members -> members.ownership().lock().isEmpty() && members.active().known())
+            .filter(members -> members.joining().anyMatch(fence.entries()::contains))
+            .isPresent();
   }
 
   private boolean mayBegin(GroupObservation observed) {
@@ -284,8 +298,8 @@ public final class ProtectionGroups implements Capability {
               "switch the disks of " + s.name() + " on " + s.cluster();
           case GroupEffect.UnpinRevisions u ->
               "unpin " + u.fields() + " of " + u.name() + " on " + u.cluster();
-          case GroupEffect.Fence f -> "fence " + f.vms() + " on " + f.cluster();
-          case GroupEffect.Unfence f -> "unfence " + f.vms() + " on " + f.cluster();
+          case GroupEffect.Fence f -> "fence " + f.entries() + " on " + f.cluster();
+          case GroupEffect.Unfence f -> "unfence " + f.entries() + " on " + f.cluster();
           case GroupEffect.CreateOwnership _ -> "create ownership";
           case GroupEffect.WriteOwnership w ->
               "ownership " + w.next().owner() + " epoch " + w.next().epoch();

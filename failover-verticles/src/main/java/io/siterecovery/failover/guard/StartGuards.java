@@ -5,7 +5,6 @@ import static io.vertx.core.Future.await;
 import io.siterecovery.common.DirectRelease;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.NodeFact;
-import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -55,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * has to take effect without any process of ours.
  *
  * <p>A reboot changes one thing by itself: the kubelet reports a new boot ID. So this class keeps a
- * {@link StartGuard} on each namespace with groups, at both sites. It lists the protected VMs, the
+ * {@link StartGuard} on each namespace with groups, at both sites. It lists the protected VMs and PVCs, the
  * boot IDs that are <em>released</em>, and the VMs that are <em>held</em>. An admission policy in
  * the site's own API server lets a protected VM start only if the boot ID of every node is released
  * and the VM is not held. One unreleased boot closes the whole site, because a node that is still
@@ -365,23 +364,21 @@ public final class StartGuards implements Capability {
   }
 
   /**
-   * Such a VM can join a group at the other site while this one is down, when it is too late to
-   * guard it here. Until it joins, it is released with each boot.
+   * The VMs that are fenced at the other site. Such a VM can join a group there while this site is
+   * down, when it is too late to guard it here. Until it joins, it is released with each boot.
    */
   private Set<String> withStandbyCopy(ClusterId site, String namespace) {
-    Set<String> here = vmsAt(site, namespace).keySet();
+    Set<String> here = services.view().list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace).keySet();
     return views.sites().stream()
         .filter(other -> !other.equals(site))
-        .flatMap(other -> vmsAt(other, namespace).entrySet().stream())
-        .filter(vm -> vm.getValue() instanceof VirtualMachineFact copy && copy.halted())
-        .map(Map.Entry::getKey)
+        .flatMap(other -> services.view().fence(other.name(), namespace).stream())
+        .flatMap(fence -> fence.claims().keySet().stream())
         .filter(here::contains)
         .collect(Collectors.toSet());
   }
 
-  private Map<String, ClusterFact> vmsAt(ClusterId site, String namespace) {
-    return services.view().list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace);
-  }
+
+
 
   private Future<Object> write(ClusterId site, String namespace, Optional<StartGuard> next) {
     LOG.atInfo()

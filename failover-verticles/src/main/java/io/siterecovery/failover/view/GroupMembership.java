@@ -162,13 +162,13 @@ final class GroupMembership {
     return Stream.concat(
             roster.naming(vm),
             roster.unnamed().stream()
-                .filter(group -> register.withFencingToken(group).contains(vm)))
+                .filter(group -> register.marked(group).contains(vm)))
         .findFirst();
   }
 
   /**
    * The other group that a VM belongs to, if any. A VM belongs to the group whose fencing token it
-   * carries, otherwise to the first group that listed it.
+   * carries, otherwise to the group that has recorded it, or else to the first that listed it.
    */
   Optional<String> takenBy(ClusterId cluster, GroupId group, String vm) {
     Optional<FencingToken> mark =
@@ -185,7 +185,7 @@ final class GroupMembership {
     }
     List<GroupId> others =
         of(group.namespace()).naming(vm).filter(other -> !other.equals(group)).toList();
-    if (others.isEmpty()) {
+    if (others.isEmpty() || register.hasRecorded(group, vm)) {
       return Optional.empty();
     }
     Optional<Instant> since = register.definition(group).map(d -> d.meta().createdAt());
@@ -193,7 +193,7 @@ final class GroupMembership {
         .filter(other ->
             register
                 .definition(other)
-                .filter(d -> since.map(d.meta().createdAt()::isBefore).orElse(true))
+                .filter(d -> register.hasRecorded(other, vm) || since.map(d.meta().createdAt()::isBefore).orElse(true))
                 .filter(d -> GroupRegister.names(d.spec()).contains(vm))
                 .isPresent())
         .map(GroupId::toString)

@@ -1,7 +1,7 @@
 package io.siterecovery.failover.view;
+import io.siterecovery.failover.core.group.model.Membership;
 
 import io.siterecovery.events.cluster.FactKey;
-import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.membership.Provisioning;
@@ -25,9 +25,7 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.status.ReplacedDisk;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
-import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.Tenant;
 import java.time.Instant;
 import java.util.Collection;
@@ -163,7 +161,7 @@ final class GroupObserver {
         ownership
             .filter(_ -> !isCandidate)
             .map(ObservedOwnership::ownership)
-            .map(o -> PendingMembers.of(listed, o, o.fencingToken(tenant.name(), group)))
+            .flatMap(o -> Membership.of(listed, o, o.fencingToken(tenant.name(), group))).map(Membership::pending)
             .orElse(PendingMembers.NONE)
             .and(isCandidate ? Map.of() : new Provisioning(group.namespace()).newVms(listed));
     List<Site> sites = listed.stream().map(pending::without).toList();
@@ -271,12 +269,7 @@ final class GroupObserver {
         reach.filter(ReachabilityFact::complete).isPresent(),
         register.siteCopy(cluster, group),
         members(cluster, group, names),
-        view.get(
-            FenceFact.class,
-            cluster.name(),
-            ResourceKind.CONFIG_MAP,
-            group.namespace(),
-            ApiGroups.FENCE),
+        view.fence(cluster.name(), group.namespace()),
         fenceEnforced.apply(cluster),
         view.heldVms(cluster.name(), group.namespace()),
         taints.closed(cluster),

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.view;
+import java.util.TreeSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -283,10 +284,10 @@ final class GroupRegister {
   }
 
   /**
-   * The members of a group. Without a definition, these are the VMs that carry its fencing token.
+   * The VMs of a group. Without a definition, these are the VMs that it has not released.
    */
   List<String> members(GroupId group, Optional<Definition> definition) {
-    return named(group, definition).orElseGet(() -> withFencingToken(group));
+    return named(group, definition).orElseGet(() -> marked(group));
   }
 
   /** The members that a definition lists; empty if there is no definition. */
@@ -305,9 +306,17 @@ final class GroupRegister {
     return spec.virtualMachines().stream().map(ProtectionGroupSpec.Member::name).toList();
   }
 
-  List<String> withFencingToken(GroupId group) {
-    return List.copyOf(view.withFencingToken(owner(group), group.namespace()));
+  /** The VMs that the group has recorded, or that carry its fencing token. */
+  List<String> marked(GroupId group) {
+    Set<String> vms = new TreeSet<>(view.withFencingToken(owner(group), group.namespace()));
+    ownership(group).ifPresent(observed -> vms.addAll(observed.ownership().recorded().keySet()));
+    return List.copyOf(vms);
   }
+
+  boolean hasRecorded(GroupId group, String vm) {
+    return ownership(group).filter(observed -> observed.ownership().hasMember(vm)).isPresent();
+  }
+
 
   /** The prefix of a group's fencing tokens. */
   String owner(GroupId group) {

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.view;
+import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
@@ -417,10 +418,17 @@ public final class GroupViews {
     return taints.any(site);
   }
 
-  /** The members of a group, and former members that still carry its fencing token. */
+  /**
+   * What the start guard lists for a group, as {@link FenceEntries}: its VMs, former members that it
+   * has not released, and the PVCs of both.
+   */
   public Set<String> guardedVms(GroupId group) {
     Set<String> vms = new HashSet<>(register.members(group, register.definition(group)));
-    vms.addAll(register.withFencingToken(group));
+    vms.addAll(register.marked(group));
+    ownership(group).stream()
+        .flatMap(observed -> observed.ownership().recorded().values().stream())
+        .flatMap(Set::stream)
+        .forEach(claim -> vms.add(FenceEntries.ofClaim(claim)));
     return vms;
   }
 
@@ -464,6 +472,13 @@ public final class GroupViews {
       String namespace, Function<FenceFact, Set<String>> vms) {
     return sites().stream().allMatch(this::known) && isQuorumListed()
         ? removals.leftovers(namespace, vms, vm -> memberOf(namespace, vm).isEmpty())
+        : List.of();
+  }
+
+  /** The same for the entries of PVCs. */
+  public List<LeftoverClaim> leftoverClaims(String namespace) {
+    return sites().stream().allMatch(this::known) && isQuorumListed()
+        ? removals.leftoverClaims(namespace)
         : List.of();
   }
 

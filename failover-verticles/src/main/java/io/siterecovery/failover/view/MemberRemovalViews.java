@@ -1,4 +1,5 @@
 package io.siterecovery.failover.view;
+import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
@@ -13,7 +14,6 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.view.facts.FactIndex;
 import io.siterecovery.failover.view.facts.TenantView;
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,10 +39,10 @@ final class MemberRemovalViews {
 
     static Fenced by(FenceFact fence) {
       Map<String, Set<String>> vms = new HashMap<>();
-      fence
-          .claims()
-          .forEach((vm, claim) ->
-              vms.computeIfAbsent(FactIndex.owner(claim), _ -> new TreeSet<>()).add(vm));
+      fence.claims().entrySet().stream()
+          .filter(entry -> FenceEntries.isVm(entry.getKey()))
+          .forEach(vm ->
+              vms.computeIfAbsent(FactIndex.owner(vm.getValue()), _ -> new TreeSet<>()).add(vm.getKey()));
       return new Fenced(fence, vms);
     }
   }
@@ -65,7 +65,7 @@ final class MemberRemovalViews {
     fences.clear();
   }
 
-  /** The group, and the VMs that carry its fencing token but are no longer in its spec. */
+  /** The group, and the VMs that it has recorded or marked and no longer lists. */
   MemberRemoval.Observed of(
       GroupObservation observed, Optional<Instant> goneSince, boolean leaving) {
     Optional<ClusterId> active = observed.ownership().flatMap(o -> o.ownership().owner().home());
@@ -79,7 +79,7 @@ final class MemberRemovalViews {
     Set<String> named =
         observed.definition().map(d -> Set.copyOf(GroupRegister.names(d.spec()))).orElse(Set.of());
     List<String> left =
-        register.withFencingToken(group).stream().filter(vm -> !named.contains(vm)).toList();
+        register.marked(group).stream().filter(vm -> !named.contains(vm)).toList();
     ExclusiveCopies leavers = new ExclusiveCopies(view, group);
     return new MemberRemoval.Observed(
         observed,
@@ -100,10 +100,10 @@ final class MemberRemovalViews {
       String namespace, Function<FenceFact, Set<String>> vms, Predicate<String> isInNoGroup) {
     List<LeftoverFence> found = new ArrayList<>();
     for (ClusterId site : sites) {
-      view.get(FenceFact.class, site.name(), ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
+      view.fence(site.name(), namespace)
           .ifPresent(fence ->
               vms.apply(fence).stream()
-                  .filter(fence.claims()::containsKey)
+                  .filter(fence.claims()::containsKey).filter(FenceEntries::isVm)
                   .filter(isInNoGroup)
                   .sorted()
                   .forEach(vm -> leftover(site, namespace, fence, vm).ifPresent(found::add)));
@@ -114,13 +114,7 @@ final class MemberRemovalViews {
   private Optional<LeftoverFence> leftover(
       ClusterId site, String namespace, FenceFact fence, String vm) {
     ClusterId other = sites.getFirst().equals(site) ? sites.getLast() : sites.getFirst();
-    String token = fence.claims().getOrDefault(vm, "");
-    return FencingToken.parse(token)
-        .map(parsed -> GroupId.ofOwnership(parsed.group()))
-        .filter(group -> group.namespace().equals(namespace))
-        .filter(group -> register.owner(group).equals(FactIndex.owner(token)))
-        .map(group ->
-            new LeftoverFence(
+    return fencer(namespace, fence, vm).map(group -> new LeftoverFence(
                 group,
                 register.ownership(group).map(ObservedOwnership::ownership),
                 register.definition(group).isPresent(),
@@ -129,6 +123,35 @@ final class MemberRemovalViews {
                 members.of(site, group, vm, List.of(vm)),
                 other,
                 members.of(other, group, vm, List.of(vm))));
+  }
+
+  /** The group of this deployment that has written an entry. */
+  private Optional<GroupId> fencer(String namespace, FenceFact fence, String entry) {
+    String token = fence.claims().getOrDefault(entry, "");
+    return FencingToken.parse(token)
+        .map(parsed -> GroupId.ofOwnership(parsed.group()))
+        .filter(group -> group.namespace().equals(namespace))
+        .filter(group -> register.owner(group).equals(FactIndex.owner(token)));
+  }
+
+  /** The entries of PVCs that no group's VM names, and that lead to no disk of both sites. */
+  List<LeftoverClaim> leftoverClaims(String namespace) {
+    List<LeftoverClaim> found = new ArrayList<>();
+    for (List<ClusterId> both : List.of(sites, sites.reversed())) {
+      ClusterId site = both.getFirst();
+      FencedDisks disks = new FencedDisks(view, site.name(), both.getLast().name(), namespace);
+      for (FenceFact fence : view.fence(site.name(), namespace).stream().toList()) {
+        fence.claims().keySet().stream()
+            .filter(entry -> !FenceEntries.isVm(entry))
+            .filter(entry -> members.groupsUsing(namespace, FenceEntries.name(entry)).findAny().isEmpty())
+            .filter(entry -> !disks.opensAtBothSites(entry))
+            .sorted()
+            .forEach(entry ->
+                fencer(namespace, fence, entry)
+                    .ifPresent(group -> found.add(new LeftoverClaim(group, site, fence, entry))));
+      }
+    }
+    return found;
   }
 
   private Set<String> neverRecovered(

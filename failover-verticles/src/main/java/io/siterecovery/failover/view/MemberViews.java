@@ -1,4 +1,7 @@
 package io.siterecovery.failover.view;
+import java.util.TreeSet;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
@@ -76,20 +79,68 @@ final class MemberViews {
                 Stream.concat(
                     swapped.map(disks -> disks.in(v.claims())).orElse(v.claims()).stream(),
                     view.stateDisks(cluster.name(), namespace, name).stream()));
+    List<Disk> own =
+        claims
+            .filter(claim -> !local.contains(claim))
+            .map(claim -> disks.of(cluster.name(), namespace, claim, name, members))
+            .toList();
     return new Member(
         name,
         vm,
         instance,
         view.launchers(cluster.name(), namespace, name),
-        claims
-            .filter(claim -> !local.contains(claim))
-            .map(claim -> disks.of(cluster.name(), namespace, claim, name, members))
-            .toList(),
+        own,
         rosters.takenBy(cluster, group, name),
         vm.map(VirtualMachineFact::definition)
             .map(definition -> demand(cluster, namespace, name, definition)),
         local,
-        unprovisioned);
+        unprovisioned,
+        diskEntries(cluster, group, name, own));
+  }
+
+  /** The other site's VM counts too, because its disks are about to be synced to this one. */
+  private Set<String> diskEntries(ClusterId cluster, GroupId group, String name, List<Disk> own) {
+    String namespace = group.namespace();
+    ClusterId other = otherThan(cluster);
+    Set<String> claims = new TreeSet<>(view.stateDisks(other.name(), namespace, name));
+    definition(other, namespace, name)
+        .ifPresent(namesake -> {
+          claims.addAll(namesake.claims());
+          claims.removeAll(disks.localDiscs(other.name(), namespace, namesake));
+        });
+    own.forEach(disk -> claims.add(disk.claim()));
+    FencedDisks fenced = new FencedDisks(view, cluster.name(), other.name(), namespace);
+    return claims.stream()
+        .filter(claim -> !isOfAnotherGroup(group, claim))
+        .flatMap(fenced::of)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /**
+   * A disk that the VMs of two groups name stays with the group that has fenced it. The other group
+   * is invalid, and would otherwise fence the disk at its active site.
+   */
+  private boolean isOfAnotherGroup(GroupId group, String claim) {
+    String namespace = group.namespace();
+    return sites.stream()
+        .flatMap(site -> view.fence(site.name(), namespace).stream())
+        .flatMap(fence -> Stream.ofNullable(fence.claims().get(FenceEntries.ofClaim(claim))))
+        .flatMap(token -> FencingToken.parse(token).stream())
+        .map(token -> GroupId.ofOwnership(token.group()))
+        .anyMatch(fencer -> !fencer.equals(group) && groupsUsing(namespace, claim).anyMatch(fencer::equals));
+  }
+
+  /** The groups with a VM that names a PVC, at either site. */
+  Stream<GroupId> groupsUsing(String namespace, String claim) {
+    Set<String> vms =
+        sites.stream()
+            .flatMap(site -> view.users(site.name(), namespace, claim).stream())
+            .collect(Collectors.toSet());
+    return vms.stream().flatMap(vm -> rosters.memberOf(namespace, vm).stream());
+  }
+
+  private ClusterId otherThan(ClusterId cluster) {
+    return sites.getFirst().equals(cluster) ? sites.getLast() : sites.getFirst();
   }
 
   /**
@@ -98,7 +149,7 @@ final class MemberViews {
    */
   private List<Disk> unprovisioned(
       ClusterId cluster, String namespace, String name, Optional<VirtualMachineFact> vm) {
-    ClusterId other = sites.getFirst().equals(cluster) ? sites.getLast() : sites.getFirst();
+    ClusterId other = otherThan(cluster);
     Optional<VirtualMachineFact> namesake = definition(other, namespace, name);
     DiskChanges changes = DiskChanges.of(vm, namesake);
     Predicate<String> isAdded =

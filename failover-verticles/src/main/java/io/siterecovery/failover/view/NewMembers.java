@@ -1,6 +1,5 @@
 package io.siterecovery.failover.view;
 
-import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.group.model.ExcessMembers;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -49,8 +48,7 @@ record NewMembers(TenantView view, Tenant tenant, List<ClusterId> sites) {
   }
 
   private boolean isFenced(ClusterId site, String namespace, String vm) {
-    return view.get(
-            FenceFact.class, site.name(), ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE)
+    return view.fence(site.name(), namespace)
         .filter(fence -> fence.claims().containsKey(vm))
         .isPresent();
   }

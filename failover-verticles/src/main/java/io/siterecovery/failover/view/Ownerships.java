@@ -1,4 +1,6 @@
 package io.siterecovery.failover.view;
+import java.util.Map;
+import java.util.HashMap;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -29,7 +31,20 @@ public final class Ownerships {
             .toList(),
         Optional.ofNullable(stored.meant()).map(Ownerships::parseDesiredState),
         Set.copyOf(Optional.ofNullable(stored.leftBehind()).orElse(List.of())),
-        Optional.ofNullable(stored.fromSnapshots()).orElse(List.of()));
+        Optional.ofNullable(stored.fromSnapshots()).orElse(List.of()),
+        Optional.ofNullable(stored.members()).map(Ownerships::byName));
+  }
+
+  private static Map<String, Set<String>> byName(List<GroupOwnershipSpec.Member> members) {
+    Map<String, Set<String>> all = new HashMap<>();
+    members.forEach(member -> all.put(member.name(), Set.copyOf(member.claims())));
+    return all;
+  }
+
+  private static List<GroupOwnershipSpec.Member> members(Ownership ownership) {
+    return ownership.recorded().entrySet().stream()
+        .map(vm -> new GroupOwnershipSpec.Member(vm.getKey(), vm.getValue().stream().sorted().toList()))
+        .toList();
   }
 
   public static GroupOwnershipSpec write(GroupId group, Ownership ownership) {
@@ -64,7 +79,7 @@ public final class Ownerships {
                 ? null
                 : ownership.notRecovered().stream().sorted().toList())
         .fromSnapshots(ownership.fromSnapshots().isEmpty() ? null : ownership.fromSnapshots())
-        .build();
+.members(ownership.members().isEmpty() ? null : members(ownership)).build();
   }
 
   private static DesiredPower parseDesiredState(String value) {

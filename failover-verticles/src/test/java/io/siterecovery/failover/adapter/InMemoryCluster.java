@@ -1,4 +1,6 @@
 package io.siterecovery.failover.adapter;
+import io.siterecovery.model.FencePolicy;
+import io.siterecovery.model.ApiGroups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -247,6 +249,21 @@ public final class InMemoryCluster implements KubernetesApi {
   public Future<GenericKubernetesResource> patchStatus(
       ResourceKind kind, String namespace, String named, JsonPatch patch) {
     return patch(kind, namespace, named, patch);
+  }
+
+  /** Answers the probe of the fence as a cluster does that enforces it. */
+  @Override
+  public Future<GenericKubernetesResource> dryRunCreate(
+      ResourceKind kind, GenericKubernetesResource object) {
+    boolean isFenced =
+        kept(kind, object.getMetadata().getNamespace() + "/" + ApiGroups.FENCE)
+            .map(fence -> KubernetesJson.tree(fence).path("data"))
+            .filter(fence ->
+                KubernetesJson.tree(object).path("data").propertyStream().allMatch(entry -> fence.has(entry.getKey())))
+            .isPresent();
+    return isFenced
+        ? Future.failedFuture(new KubernetesFailure(Reason.FORBIDDEN, 403, FencePolicy.DENIAL))
+        : Future.succeededFuture(object);
   }
 
   @Override

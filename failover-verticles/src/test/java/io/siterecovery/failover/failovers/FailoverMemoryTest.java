@@ -27,7 +27,7 @@ class FailoverMemoryTest {
     memory.fenceTried(Fence.UNTRIED, NOW.plusSeconds(4));
     assertThat(memory.fence).isEqualTo(Fence.UNTRIED);
     memory.fenceTried(Fence.UNTRIED, NOW.plusSeconds(6));
-    assertThat(memory.fence).isEqualTo(Fence.REACTIVE);
+    assertThat(memory.fence).isEqualTo(Fence.NOT_ENFORCED);
   }
 
   @Test

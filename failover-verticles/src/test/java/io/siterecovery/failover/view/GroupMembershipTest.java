@@ -80,9 +80,6 @@ class GroupMembershipTest {
             1,
             Optional.empty(),
             Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            Set.of(),
             List.of());
     view.apply(
         new FactKey(

@@ -21,7 +21,6 @@ import io.siterecovery.platform.Tenant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class UnlistedNamespacesTest {
@@ -90,9 +89,6 @@ class UnlistedNamespacesTest {
             1,
             Optional.empty(),
             Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            Set.of(),
             List.of());
     report(
         ResourceKind.GROUP_OWNERSHIP,

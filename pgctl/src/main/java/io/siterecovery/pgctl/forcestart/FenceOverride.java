@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Removes individual VMs from a site's fence and start guard; all other VMs stay fenced. The policy
+ * Removes individual VMs and their PVCs from a site's fence and start guard; all other VMs stay fenced. The policy
  * binding that restricts writes to the control plane is deleted for the duration of the edit. If
  * pgctl dies before restoring it, the control plane restores it.
  */

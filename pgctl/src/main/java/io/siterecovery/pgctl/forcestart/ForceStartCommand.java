@@ -214,13 +214,14 @@ public final class ForceStartCommand implements Callable<Integer> {
     Map<String, Map<String, List<String>>> fenced = new TreeMap<>();
     for (ForceStartDecision decision : decisions) {
       GroupAtSite at = decision.at();
+      List<String> entries =
+          decision.takenOver().stream().flatMap(vm -> at.entries(vm).stream()).toList();
       FenceOverride.unguard(
           api,
           at.newestToken().orElseThrow().deployment(),
           at.group().namespace(),
-          decision.takenOver());
-      decision.takenOver().stream()
-          .filter(at::isFenced)
+          entries);
+ entries.stream().filter(at::isFenced)
           .forEach(vm ->
               fenced
                   .computeIfAbsent(

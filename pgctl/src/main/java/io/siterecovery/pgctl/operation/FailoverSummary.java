@@ -68,16 +68,13 @@ public final class FailoverSummary {
           "Failover partially completed: %d of %d VMs not recovered"
               .formatted(left.size(), all.size()));
     }
-    String unjoined = Outcome.unjoined(status);
-    if (!unjoined.isEmpty()) {
-      terminal.warning(unjoined);
-    }
+    
     if (!off.isEmpty()) {
       terminal.println(
           "Still powered off, as before the failover: " + UserText.names(off, name -> name));
     }
     terminal.println(
-        (left.isEmpty() && off.isEmpty() && unjoined.isEmpty()
+        (left.isEmpty() && off.isEmpty() 
                 ? "All VMs now running on "
                 : "All other VMs now running on ")
             + target
@@ -119,7 +116,7 @@ public final class FailoverSummary {
 
   /** Reports a VM that was not recovered, with the cause and the next step. */
   public static void printNotRecovered(Terminal terminal, FailoverStatus.MemberProgress vm) {
-    terminal.warning(vm.name() + " was not recovered and is stopped at both sites: " + reason(vm));
+    terminal.warning(vm.name() + " was not recovered: " + reason(vm));
   }
 
   private static String reason(FailoverStatus.MemberProgress vm) {

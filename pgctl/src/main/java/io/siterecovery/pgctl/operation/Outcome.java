@@ -55,10 +55,7 @@ public enum Outcome {
         .toList();
   }
 
-  /** A sentence about the listed VMs that have not joined the group; empty if there are none. */
-  public static String unjoined(FailoverStatus status) {
-    return message(status, "AllVmsJoined");
-  }
+
 
   public static boolean is(FailoverStatus status, String type) {
     return conditions(status).stream()

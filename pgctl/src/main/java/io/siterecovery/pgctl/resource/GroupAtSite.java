@@ -1,4 +1,6 @@
 package io.siterecovery.pgctl.resource;
+import java.util.stream.Stream;
+import io.siterecovery.model.FenceEntries;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
@@ -20,7 +22,7 @@ import java.util.stream.Collectors;
  * A group with its VMs and its fence, read directly from one workload cluster.
  *
  * @param vms the VMs of its namespace by name
- * @param fence the data of the fence's ConfigMap: a token for each VM that must not start there
+ * @param fence the data of the fence's ConfigMap: a token for each of its {@link FenceEntries}
  */
 public record GroupAtSite(Group group, Map<String, JsonNode> vms, JsonNode fence) {
   /** Reads each namespace once. */
@@ -76,6 +78,20 @@ public record GroupAtSite(Group group, Map<String, JsonNode> vms, JsonNode fence
 
   public boolean isFenced(String vm) {
     return fence.has(vm);
+  }
+
+  /** What the fence and the start guard list for a VM: its name and its PVCs. */
+  public List<String> entries(String vm) {
+    JsonNode volumes = vm(vm).at("/spec/template/spec/volumes");
+    Stream<String> claims =
+        Stream.concat(
+            volumes
+                .valueStream()
+                .map(one -> one.at("/persistentVolumeClaim/claimName").asText(one.at("/dataVolume/name").asText())),
+            group.members().stream()
+                .filter(member -> member.name().equals(vm))
+                .flatMap(member -> member.disks().keySet().stream()));
+    return Stream.concat(Stream.of(vm), claims.map(FenceEntries::ofClaim)).toList();
   }
 
   /** Whether the VM exists and this site may start it. */

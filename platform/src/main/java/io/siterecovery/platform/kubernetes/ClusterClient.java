@@ -247,6 +247,14 @@ final class ClusterClient extends KubernetesCluster {
   }
 
   @Override
+  public Future<GenericKubernetesResource> dryRunCreate(
+      ResourceKind kind, GenericKubernetesResource object) {
+    Resources resources = new Resources(kind, object.getMetadata().getNamespace());
+    return onCallersContext(
+        calls.call(() -> resources.at(connection.client()).resource(object).dryRun().create()));
+  }
+
+  @Override
   public Future<GenericKubernetesResource> dryRunPatch(
       ResourceKind kind, String namespace, String name, JsonPatch patch) {
     return jsonPatch(object(kind, namespace, name).dryRun(), patch);

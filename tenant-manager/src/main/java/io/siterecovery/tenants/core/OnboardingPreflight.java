@@ -1,4 +1,5 @@
 package io.siterecovery.tenants.core;
+import io.siterecovery.model.FencePolicy;
 
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.tenants.core.InspectionResult.Reachable;
@@ -226,12 +227,11 @@ public final class OnboardingPreflight {
         && !refuses) {
       return new Finding(
           Check.VERSION,
-          Outcome.WARNING,
+          Outcome.FAILED,
           "Kubernetes "
               + shown
-              + " does not serve ValidatingAdmissionPolicy, so another tool can start a VM at the wrong site, where it runs for a few seconds until it is stopped; upgrade to 1."
-              + MINOR_VERSION_WITH_POLICIES
-              + " or later");
+              + " does not serve ValidatingAdmissionPolicy, which keeps a disk from being opened at both sites; "
+              + FencePolicy.HOW_TO_ENABLE);
     }
     return major > 1 || minor >= MIN_MINOR_VERSION
         ? ok(Check.VERSION, "Kubernetes " + shown)

@@ -46,7 +46,7 @@ public enum FaultKind {
   HUB,
   /** DRBD taints nodes, and users fail groups over to them, sometimes with force. */
   TAINTS,
-  /** GroupOwnerships are deleted, so the active sites must be recovered from the VMs. */
+  /** Users try to delete GroupOwnerships, and in the end a restore of etcd loses them. */
   RECORDS,
   /** VMs are removed from their groups and added again. */
   MEMBERS,

@@ -323,6 +323,10 @@ public final class Schedule {
     if (!failed() && shipped.filter(ShippedLayouts::failBack).isPresent()) {
       deadline = settle();
     }
+    if (!failed() && faults.has(FaultKind.RECORDS)) {
+      users.loseRecords();
+      deadline = settle();
+    }
     if (networks.isPresent()) {
       networks.get().end();
       until(events.micros() + CLEANUP);

@@ -250,18 +250,19 @@ final class VmOwners extends ScheduledActions {
   }
 
   void dropRecords() {
-    every(20, () -> dropRecord(anyGroup()));
+    every(20, () -> dropRecord(USER, anyGroup()));
   }
 
-  private void dropRecord(Group group) {
+  /** The quorum cluster is restored from a backup that is older than the groups' records. */
+  void loseRecords() {
+    world.layout().groups().forEach(group -> dropRecord(Author.RESTORE, group));
+  }
+
+  private void dropRecord(Author author, Group group) {
     act(
-        "user",
+        author.who(),
         () -> "deletes the GroupOwnership of " + group,
-        () ->
-            world
-                .at(World.QUORUM)
-                .delete(
-                    USER,
+        () -> world.at(World.QUORUM).delete(author,
                     new ObjectKey(
                         ResourceKind.GROUP_OWNERSHIP,
                         "dr-" + group.deployment(),

@@ -121,18 +121,7 @@ class ExcusesTest {
     assertThat(violation()).matches(holds ? "" : "DoubleWritersAreReported.*");
   }
 
-  @ParameterizedTest
-  @CsvSource({"east, 1, true", "west, 1, false", "east, 100, false"})
-  void a_deleted_ownership_excuses_only_a_recent_start_that_it_allowed(
-      String site, int seconds, boolean isExcused) {
-    power(USER, EAST, "web-1", false);
-    world.at(QUORUM).delete(USER, OWNERSHIP, null);
-    pass(seconds);
 
-    power(PRODUCT, site, "web-1", true);
-
-    assertThat(violation()).matches(isExcused ? "" : "SingleWriter.*");
-  }
 
   @ParameterizedTest
   @CsvSource({"3, PowerContested, true", "2, PowerContested, false", "3, NotRunning, false"})
@@ -150,28 +139,7 @@ class ExcusesTest {
     assertThat(violation().startsWith("DesiredVmsRun")).isNotEqualTo(isExcused);
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, web-1, true", "false, web-1, false", "true, web-2, false"})
-  void two_writers_are_excused_only_for_the_vm_that_was_added_while_its_site_was_off(
-      boolean isOff, String added, boolean isExcused) {
-    String other = added.equals("web-1") ? "web-2" : "web-1";
-    ObjectNode group = Objects.object(ResourceKind.PROTECTION_GROUP, "shop", "web");
-    group.set("spec", json("{'virtualMachines':[{'name':'%s'}]}".formatted(other)));
-    ObjectKey key = world.at(WEST).create(USER, ResourceKind.PROTECTION_GROUP, group).key();
-    world.at(EAST).off(isOff);
-    world
-        .at(WEST)
-        .update(
-            USER,
-            key,
-            tree -> tree.withArray("/spec/virtualMachines").addObject().put("name", added));
-    world.at(EAST).off(false);
 
-    power(Author.SYSTEM, WEST, "web-1", true);
-
-    assertThat(violation()).matches(isExcused ? "" : "Single(Writer|Primary).*");
-    assertThat(oracle.excused().contains(Excuse.ADDED_WHILE_SITE_IS_DOWN)).isEqualTo(isExcused);
-  }
 
   private void power(Author author, String site, String vm, boolean on) {
     world

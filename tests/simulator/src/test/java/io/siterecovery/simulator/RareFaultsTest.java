@@ -16,7 +16,7 @@ class RareFaultsTest {
 
   private static final int SCHEDULES = 50;
 
-  /** A group's active site is recovered from the fencing tokens on its VMs. */
+  /** A group's active site is recovered from the fences. */
   @Test
   void no_group_runs_twice_or_stays_dark_for_want_of_its_record() {
     holds(FaultKind.RECORDS);

@@ -69,7 +69,7 @@ class FenceCacheIT {
              "versions": [{"name": "v1", "served": true, "storage": true,
               "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}\
             """));
-    List<PolicyObject> deployment = FencePolicy.of("prod", List.of(), "admin");
+    List<PolicyObject> deployment = FencePolicy.of("prod", List.of(), "admin", "cluster1");
     install(api, deployment);
     install(api, ParameterCache.objects());
     fence(api, "first");

@@ -74,7 +74,7 @@ class GitToolsIT {
     cluster = new Target(kubeconfig, dir.resolve("kubectl"));
     apply(KUBEVIRT);
     cluster.kubectl().out("wait", "--for=condition=Established", "crd", "--all");
-    for (FencePolicy.PolicyObject policy : FencePolicy.of("demo", List.of(), "admin")) {
+    for (FencePolicy.PolicyObject policy : FencePolicy.of("demo", List.of(), "admin", "cluster1")) {
       apply(policy.object().toString());
     }
   }

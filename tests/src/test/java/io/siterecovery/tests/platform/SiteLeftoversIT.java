@@ -58,7 +58,7 @@ class SiteLeftoversIT {
         leaveTraces(site);
         get(vertx.deployVerticle(removal(site), onVirtualThread()));
         examine(site);
-        int policies = FencePolicy.of("gone", List.of(), "").size();
+        int policies = FencePolicy.of("gone", List.of(), "", "cluster1").size();
         soon()
             .untilAsserted(() ->
                 assertThat(get(site.list(ResourceKind.EVENT, "default", (String) null)))
@@ -97,13 +97,13 @@ class SiteLeftoversIT {
     status.putObject("status").put("state", "Active").put("replicationHealth", "Healthy");
     get(site.mergePatchStatus(ResourceKind.PROTECTION_GROUP, "default", "g", status));
     for (FencePolicy.PolicyObject policy :
-        FencePolicy.of("gone", List.of("default"), "another-account")) {
+        FencePolicy.of("gone", List.of("default"), "another-account", "cluster1")) {
       create(site, policy.kind(), policy.object());
     }
   }
 
   private static void examine(KubernetesCluster site) throws Exception {
-    for (FencePolicy.PolicyObject policy : FencePolicy.of("gone", List.of(), "")) {
+    for (FencePolicy.PolicyObject policy : FencePolicy.of("gone", List.of(), "", "cluster1")) {
       String name = policy.object().at("/metadata/name").asText();
       assertThat(get(site.get(policy.kind(), "", name))).isEmpty();
     }

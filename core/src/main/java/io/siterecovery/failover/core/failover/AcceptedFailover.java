@@ -101,9 +101,11 @@ public record AcceptedFailover(
   }
 
   AcceptedFailover withMoreNotRecovered(List<NotRecovered> more) {
+    Set<String> known = NotRecovered.names(notRecovered);
     return more.isEmpty()
         ? this
-        : withNotRecovered(Stream.concat(notRecovered.stream(), more.stream()).toList());
+        : withNotRecovered(
+            Stream.concat(notRecovered.stream(), more.stream().filter(one -> !known.contains(one.vm()))).toList());
   }
 
   AcceptedFailover recalling(Set<String> vms) {

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.failover;
+import io.siterecovery.model.UnprotectedVm;
 
 import io.siterecovery.failover.core.failover.Effect.RemoveTaints;
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
@@ -110,12 +111,7 @@ final class AfterTransfer {
     if (observed.target().allRunning()) {
       return Decision.of(completed());
     }
-    if (observed.target().reachable()
-        && observed.target().vms().isEmpty()
-        && !unproven().isEmpty()) {
-      return failed(
-          new FailureCause.NoVmStarted(accepted.target(), NotRecovered.describe(unproven())));
-    }
+    
     if (observed.target().beginsNextBootStep(s.waiting())) {
       return Decision.of(
           new StartingVms(
@@ -160,19 +156,16 @@ final class AfterTransfer {
     List<ProofGap> mismatches =
         accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
     return mismatches.isEmpty()
-        ? new Completed(accepted.withMoreNotRecovered(unproven()), unjoined())
+        ? new Completed(accepted.withMoreNotRecovered(NotRecovered.unjoined(accepted, observed)), unjoined())
         : new Failed(new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
   }
 
   private Optional<String> unjoined() {
-    List<String> vms = observed.target().unjoined();
+    List<String> vms = observed.target().unjoined().stream().map(UnprotectedVm::name).toList();
     return vms.isEmpty() ? Optional.empty() : Optional.of(VmMessages.notJoined(vms));
   }
 
-  private List<NotRecovered> unproven() {
-    String why = VmMessages.notFenced(accepted.target());
-    return observed.target().unverified().stream().map(vm -> new NotRecovered(vm, why)).toList();
-  }
+
 
   /** The taints that may have blocked VMs. DRBD's agent restores a taint while its cause lasts. */
   private Optional<FailureCause.BlockingTaints> remainingTaints(StartingVms s) {

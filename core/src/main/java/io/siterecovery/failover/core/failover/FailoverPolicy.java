@@ -1,4 +1,6 @@
 package io.siterecovery.failover.core.failover;
+import java.util.TreeSet;
+import java.util.Set;
 
 import io.siterecovery.failover.core.failover.Effect.ReadTopicEnds;
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
@@ -290,16 +292,35 @@ public final class FailoverPolicy {
     if (!ownership.actsFor(observed.instanceId())) {
       return stay(s, new WriteOwnership(current, ownership.takenBy(observed.instanceId())));
     }
+    Ownership recorded = withMembers(ownership);
     Ownership closed =
         accepted.isRecall()
-            ? ownership.recall(accepted.lock(), accepted.historyEntry(), accepted.recalled())
-            : ownership.close(
+            ? recorded.recall(accepted.lock(), accepted.historyEntry(), accepted.recalled())
+            : recorded.close(
                 accepted.source(),
                 accepted.target(),
                 accepted.lock(),
                 accepted.historyEntry(),
                 observed.source().desired());
     return stay(s, new WriteOwnership(current, closed));
+  }
+
+  /**
+   * Records the VMs that take part. One that has just left the group stays where it is. If the
+   * source is unreachable, it stays recorded too, because a user may still want it recovered.
+   */
+  private Ownership withMembers(Ownership ownership) {
+    Set<String> members = new TreeSet<>(observed.members());
+    members.addAll(ownership.notRecovered());
+    if (accepted.isRecall() || !observed.source().reachable()) {
+      members.addAll(ownership.recorded().keySet());
+    }
+    if (accepted.isRecall()) {
+      // It sees only its own VMs, so it cannot write the first record.
+      return ownership.members().isEmpty() ? ownership : ownership.withMemberNames(members);
+    }
+    members.addAll(NotRecovered.names(accepted.notRecovered()));
+    return ownership.withMemberNames(members);
   }
 
   /**
@@ -341,8 +362,10 @@ public final class FailoverPolicy {
     if (!observed.source().isFencedWith(ownership.fencingToken(deployment, accepted.group()))) {
       return stay(s);
     }
-    return observed.fence() == Fence.UNTRIED
-        ? stay(s, new TryFence(accepted.source()))
+    if (observed.fence() == Fence.NOT_ENFORCED && !accepted.isEmergency()) {
+      return rollback.begin(new FailureCause.FenceNotEnforced(accepted.source()));
+    }
+    return observed.fence() == Fence.UNTRIED ? stay(s, new TryFence(accepted.source()))
         : moveTo(new StoppingVms(accepted, stopDeadline(s.deadline())));
   }
 

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.failover;
+import io.siterecovery.failover.core.messages.VmMessages;
 
 import io.siterecovery.failover.core.messages.Message;
 import java.util.Collection;
@@ -9,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A VM that is not recovered with the rest of its group. It stays stopped at both sites until a
- * later failover recovers it.
+ * A VM that is not recovered with the rest of its group. A member stays stopped at both sites
+ * until a later failover recovers it. A VM that has not joined is left as it is.
  *
  * @param why what was observed, and what to do about it
  */
@@ -23,6 +24,13 @@ public record NotRecovered(String vm, String why) {
 
   public NotRecovered {
     why = why.length() <= MAX ? why : why.substring(0, MAX - 1) + "…";
+  }
+
+  /** The VMs that the group lists or selects, and that take no part in the failover. */
+  static List<NotRecovered> unjoined(AcceptedFailover accepted, Observation observed) {
+    return observed.target().unjoined().stream()
+        .map(vm -> new NotRecovered(vm.name(), VmMessages.unjoined(vm, accepted.target())))
+        .toList();
   }
 
   public static Set<String> names(Collection<NotRecovered> all) {

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.failover;
+import io.siterecovery.model.UnprotectedVm;
 
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.FencingToken;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * time.
  *
  * @param instanceId the control-plane instance that decides
- * @param fence result of the dry-run start at the source since Close
+ * @param fence result of the test of the fence at the source since Close
  * @param topicEnds end offsets of the agents' topics, read after Close
  * @param inspection what is still running at the source, read from its API server after the stop
  * @param desiredStateWritten this step has already written the group's {@code desiredState}
@@ -67,25 +68,23 @@ public record Observation(
    *
    * @param desired the {@code desiredState} of the group's object there
    * @param lost the whole site is confirmed to be down, not only its API server
-   * @param unverified VMs that the ownership transfer does not cover, and that may be running at
-   *     the unreachable other site. They are not started, and {@code vms} does not contain them
+   
    * @param closedNodes nodes that take no new pods because of the start-up taint
    * @param missingPolicies network policies that the VMs have at the other site, and would lack
    *     here
-   * @param unjoined listed VMs that have not joined the group, and stay at the other site
+   * @param unjoined VMs that the group lists or selects, and that have not joined it
    */
   public record Side(
       boolean reachable,
       List<Vm> vms,
       DesiredPower desired,
       boolean lost,
-      List<String> unverified,
       Set<String> closedNodes,
       List<String> missingPolicies,
-      List<String> unjoined) {
+      List<UnprotectedVm> unjoined) {
     public Side {
       vms = List.copyOf(vms);
-      unverified = List.copyOf(unverified);
+      
       closedNodes = Set.copyOf(closedNodes);
       missingPolicies = List.copyOf(missingPolicies);
       unjoined = List.copyOf(unjoined);
@@ -96,13 +95,12 @@ public record Observation(
         List<Vm> vms,
         DesiredPower desired,
         boolean lost,
-        List<String> unverified,
         Set<String> closedNodes) {
-      this(reachable, vms, desired, lost, unverified, closedNodes, List.of(), List.of());
+      this(reachable, vms, desired, lost, closedNodes, List.of(), List.of());
     }
 
     public Side(boolean reachable, List<Vm> vms) {
-      this(reachable, vms, DesiredPower.RUNNING, false, List.of(), Set.of());
+      this(reachable, vms, DesiredPower.RUNNING, false, Set.of());
     }
 
     Side without(Set<String> names) {
@@ -113,7 +111,7 @@ public record Observation(
               vms.stream().filter(vm -> !names.contains(vm.name())).toList(),
               desired,
               lost,
-              unverified.stream().filter(vm -> !names.contains(vm)).toList(),
+              
               closedNodes,
               missingPolicies,
               unjoined);
@@ -125,7 +123,6 @@ public record Observation(
           vms.stream().map(vm -> vm.without(hosts)).toList(),
           desired,
           lost,
-          unverified,
           closedNodes,
           missingPolicies,
           unjoined);
@@ -142,7 +139,7 @@ public record Observation(
     /** The same site, marked as lost, so that no step waits for it. */
     public Side asLost() {
       return new Side(
-          reachable, vms, desired, true, unverified, closedNodes, missingPolicies, unjoined);
+          reachable, vms, desired, true, closedNodes, missingPolicies, unjoined);
     }
 
     /**
@@ -365,13 +362,10 @@ public record Observation(
   /** The state of the fence at the source. */
   public enum Fence {
     UNTRIED,
-    /** The API server rejected a dry-run start: the VMs cannot be started there. */
+    /** The API server enforces it: nothing can start the VMs or open their disks there. */
     HOLDS,
-    /**
-     * The cluster has no admission policy for the fence: a VM that is started there is stopped
-     * again.
-     */
-    REACTIVE
+    /** The API server does not. Only an emergency failover goes on. */
+    NOT_ENFORCED
   }
 
   Observation without(Set<String> vms) {

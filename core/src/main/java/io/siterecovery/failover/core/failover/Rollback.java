@@ -1,4 +1,7 @@
 package io.siterecovery.failover.core.failover;
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.List;
 
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
@@ -113,7 +116,22 @@ final class Rollback {
             ? new FailureCause.RolledBackWithoutVms(
                 s.why().cause(), accepted.group(), accepted.source())
             : new FailureCause.RolledBack(
-                s.why().cause(), accepted.group(), accepted.source(), notRunning);
+                s.why().cause(), accepted.group(), accepted.source(), notRunning, notStarted());
     return Decision.of(new Failed(new Refusal(cause), true));
+  }
+
+  /** The VMs that the rollback does not wait for, and has not seen running. */
+  private List<String> notStarted() {
+    Set<String> vms = new TreeSet<>();
+    observed.ownership().ifPresent(o -> vms.addAll(o.ownership().recorded().keySet()));
+    observed.source().unjoined().forEach(vm -> vms.add(vm.name()));
+    for (Observation.Vm vm : observed.source().vms()) {
+      if (vm.keptOff() && vm.power() != Observation.Power.UP) {
+        vms.add(vm.name());
+      } else {
+        vms.remove(vm.name());
+      }
+    }
+    return List.copyOf(vms);
   }
 }

@@ -276,7 +276,7 @@ final class VerificationSteps {
     if (accepted.needsSource()
         && observed.fence() == Fence.UNTRIED
         && !observed.isPast(s.deadline())) {
-      // A dry-run start shows whether the source enforces the fence, which wasHeld requires. Its
+      // A dry run shows whether the source enforces the fence, which wasHeld requires. Its
       // result is not stored, so an instance that has taken over must try again.
       return Decision.of(s, new TryFence(accepted.source()));
     }
@@ -446,6 +446,13 @@ final class VerificationSteps {
 
   private Ownership granted(Ownership closed) {
     Set<String> left = NotRecovered.names(accepted.notRecovered());
+    if (!accepted.isRecall()) {
+      // Members that the group no longer lists were not verified, and may be listed again.
+      Set<String> unverified = closed.recorded().keySet();
+      unverified.removeAll(observed.members());
+      unverified.removeAll(closed.notRecoveredAt(accepted.source()));
+      left.addAll(unverified);
+    }
     Ownership granted =
         accepted.isRecall()
             ? closed.recalled(recoveredVms())

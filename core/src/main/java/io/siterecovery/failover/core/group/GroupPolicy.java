@@ -66,7 +66,9 @@ public final class GroupPolicy {
       selectActiveSite(current, report);
       return;
     }
+    Ownership recorded = observed.membership().orElseThrow().updated();
     if (observed.definition().filter(Definition::paused).isPresent()
+        && recorded.equals(ownership)
         && ownership.lock().isEmpty()
         && ownership.pendingState().isEmpty()
         && power.settledElsewhere(ownership)) {
@@ -81,6 +83,9 @@ public final class GroupPolicy {
     wanted.addAll(applyPendingDesiredState(current));
     if (hasSwitchedDisks(ownership)) {
       wanted.add(new WriteOwnership(current, ownership.switched()));
+    }
+    if (!recorded.equals(ownership) && wanted.stream().noneMatch(WriteOwnership.class::isInstance)) {
+      wanted.add(new WriteOwnership(current, recorded));
     }
     if (wanted.isEmpty()) {
       return;
@@ -152,7 +157,12 @@ public final class GroupPolicy {
               .ownership()
               .notBefore(ActiveSiteSelection.latestEpoch(observed))
               .takenBy(observed.instanceId());
-      actions.add(new WriteOwnership(current, taken.ownedBy(next.get())));
+      actions.add(
+          new WriteOwnership(
+              current,
+              taken
+                  .ownedBy(next.get())
+                  .withMoreNotRecovered(ActiveSiteSelection.notRecovered(observed, next.get()))));
     }
   }
 

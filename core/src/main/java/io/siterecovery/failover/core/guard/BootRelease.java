@@ -1,11 +1,13 @@
 package io.siterecovery.failover.core.guard;
+import java.util.Map;
+import java.util.HashMap;
+import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
@@ -22,14 +24,14 @@ import java.util.TreeSet;
  *
  * <p><b>A VM is released only if it may run at the site, or if it is off there and the fence keeps
  * it off.</b> It may run if the site owns its group, the group is not frozen, and the VM is not one
- * that a failover left unrecovered. Being halted is not enough to be off, because a VMI, a launcher
- * pod or a pending start request from before the outage can still boot the guest.
+ * that a failover left unrecovered. Being halted is not enough to be off, because a VMI or a launcher
+ * pod from before the outage can still boot the guest. Its PVCs are held with it, until the fence has them.
  *
  * <p>A group that has never had an active site cannot have failed over, so its VM may run if it is
  * known to be off at the other site. A VM that is still waiting to join the group where it runs, or
  * that belongs to another group, is not held on this group's account.
  *
- * @param held VMs that must not start at the site yet
+ * @param held VMs that must not start at the site yet, and PVCs that no pod may open
  * @param mustBeOff VMs that are released because they are off. The observation may predate the loss
  *     of the site, so its API server has to confirm this
  */
@@ -37,12 +39,12 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
 
   /**
    * @param observed with an ownership that was read after the boot
-   * @param vms members, and former members that still carry the group's fencing token
+   * @param entries the {@link FenceEntries} of members and former members that are in doubt
    * @param isNewGuard whether the namespace has had no guard so far. Setting one up then holds only
    *     the VMs that are about to run at the wrong site
    */
   public static BootRelease of(
-      GroupObservation observed, ClusterId cluster, Set<String> vms, boolean isNewGuard) {
+      GroupObservation observed, ClusterId cluster, Set<String> entries, boolean isNewGuard) {
     Site site = observed.site(cluster).orElseThrow();
     Site other = observed.site(observed.otherThan(cluster)).orElseThrow();
     Owner owner =
@@ -52,7 +54,12 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
         owner instanceof Owner.Unclaimed && !ActiveSiteSelection.wasOwned(observed);
     Set<String> notRecovered = observed.notRecoveredAt(cluster);
     BootRelease release = new BootRelease(new TreeSet<>(), new TreeSet<>());
-    for (String vm : vms) {
+    Map<String, String> users = usersOfClaims(observed, site);
+    for (String entry : entries) {
+      String vm = FenceEntries.isVm(entry) ? entry : users.get(entry);
+      if (vm == null) {
+        continue;
+      }
       boolean mayRun =
           neverOwned
               ? isNewGuard || (other.known() && isIdle(other, vm))
@@ -62,10 +69,29 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
       if (mayRun || isPending || site.member(vm).flatMap(Member::takenBy).isPresent()) {
         continue;
       }
-      boolean staysOff = isOff(site, vm) && (isNewGuard || site.fencedBy(vm).isPresent());
-      (staysOff ? release.mustBeOff : release.held).add(vm);
+      boolean isFenced = isNewGuard || site.fences(entry);
+      if (FenceEntries.isVm(entry)) {
+        (isFenced && isOff(site, vm) ? release.mustBeOff : release.held).add(vm);
+      } else if (!isFenced) {
+        release.held.add(entry);
+      }
     }
     return release;
+  }
+
+  /** The VM of each PVC that will be fenced at this site, unless the site owns that VM. */
+  private static Map<String, String> usersOfClaims(GroupObservation observed, Site site) {
+    Map<String, String> users = new HashMap<>();
+    observed
+        .ownership()
+        .map(o -> o.ownership().recorded())
+        .orElse(Map.of())
+        .forEach((vm, claims) ->
+            site.member(vm)
+                .map(Member::fencedClaims)
+                .orElseGet(claims::stream)
+                .forEach(claim -> users.put(FenceEntries.ofClaim(claim), vm)));
+    return users;
   }
 
   private static boolean isIdle(Site site, String vm) {
@@ -76,7 +102,7 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
     return site.member(vm).stream()
         .allMatch(member ->
             (member.vm().isEmpty() || member.halted())
-                && !PowerSwitch.mayStartByRequest(site, member)
+                
                 && member.launchers().isEmpty()
                 && member.instance().map(VirtualMachineInstanceFact::isFinal).orElse(true));
   }

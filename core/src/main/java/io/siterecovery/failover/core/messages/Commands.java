@@ -82,10 +82,7 @@ public final class Commands {
         .formatted(String.join(" ", nodes), vm, namespace);
   }
 
-  public static String removeFencingTokens(Collection<String> vms, String namespace) {
-    return "kubectl annotate vm %s %s- -n %s"
-        .formatted(String.join(" ", vms), ApiGroups.CLAIM, namespace);
-  }
+
 
   /** Stops KubeVirt from using a PVC for a VM's TPM and EFI state. */
   public static String unlabelStatePvc(String pvc, String namespace) {
@@ -97,9 +94,7 @@ public final class Commands {
     return patch("pv " + pv, "{\"spec\":{\"claimRef\":{\"uid\":null,\"resourceVersion\":null}}}");
   }
 
-  public static String deleteOwnership(GroupId group, String deployment) {
-    return "kubectl delete " + ownership(group, deployment);
-  }
+
 
   /**
    * Sets a group's active site manually.
@@ -116,7 +111,7 @@ public final class Commands {
       Optional<String> resourceVersion) {
     return patch(
         ownership(group, deployment),
-        "{\"spec\":{\"holder\":{\"at\":\"%s\",\"moving\":null,\"unclaimed\":null},\"epoch\":%d%s}%s}"
+        "{\"spec\":{\"holder\":{\"at\":\"%s\",\"moving\":null,\"unclaimed\":null},\"epoch\":%d,\"operation\":null,\"operationName\":null%s}%s}"
             .formatted(
                 site,
                 epoch,

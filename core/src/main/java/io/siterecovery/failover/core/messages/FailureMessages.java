@@ -1,4 +1,6 @@
 package io.siterecovery.failover.core.messages;
+import io.siterecovery.model.UserText;
+import java.util.List;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -33,8 +35,8 @@ public final class FailureMessages {
                   "the failover was aborted because the GroupOwnership of %s was deleted",
                   c.group())
               .next(
-                  "it is recreated automatically, and the site whose VMs have the latest fencing token becomes"
-                      + " active. Set desiredState: running to restart VMs that the failover stopped. Check the"
+                  "it is recreated automatically, with the active site that the fences"
+                      + " show. Set desiredState: running to restart VMs that the failover stopped. Check the"
                       + " Owned condition: %s",
                   Commands.describeGroup(c.group()));
       case FailureCause.LockLost c ->
@@ -72,6 +74,8 @@ public final class FailureMessages {
               c.group(),
               c.source(),
               c.timeout().toSeconds());
+      case FailureCause.FenceNotEnforced c ->
+          Message.of(Reason.SOURCE_NOT_FENCED, "%s", OutageMessages.fenceNotEnforced(c.source()));
       case FailureCause.SourceDidNotStop c ->
           Message.of(
               Reason.SOURCE_DID_NOT_STOP,
@@ -93,12 +97,7 @@ public final class FailureMessages {
                   c.target(),
                   c.group())
               .details(c.issues().isEmpty() ? c.commands() : ReplicaMessages.of(c.issues()));
-      case FailureCause.NoVmStarted c ->
-          Message.of(
-              Reason.TARGET_DID_NOT_START,
-              "%s is the active site, but no VM was started there: %s",
-              c.target(),
-              c.notRecovered());
+      
       case FailureCause.TargetDidNotStart c when c.vms().reachable() && c.vms().vms().isEmpty() ->
           Message.of(
                   Reason.TARGET_DID_NOT_START,
@@ -126,7 +125,7 @@ public final class FailureMessages {
         Message original = Message.of(c.cause());
         yield withOutcome(
             original,
-            "rolled back to %s, %s".formatted(c.source(), afterRollback(c.notRunning())),
+            "rolled back to %s, %s".formatted(c.source(), afterRollback(c.notRunning(), c.notStarted())),
             nextAfterRollback(original.reason(), c.group(), c.source()));
       }
       case FailureCause.RolledBackWithoutVms c ->
@@ -194,7 +193,7 @@ public final class FailureMessages {
         original.reason(), original.summary() + "; " + outcome, next, original.details());
   }
 
-  private static String afterRollback(Optional<PendingVms> notRunning) {
+  private static String afterRollback(Optional<PendingVms> notRunning, List<String> notStarted) {
     if (notRunning.isEmpty()) {
       return "where the group stays stopped as before";
     }
@@ -202,9 +201,12 @@ public final class FailureMessages {
     if (!pending.reachable()) {
       return "where the VMs start once it is reachable";
     }
-    return pending.vms().isEmpty()
-        ? "where all VMs are running"
-        : "where these VMs are not running yet: " + VmMessages.of(pending);
+    String allRun =
+        notStarted.isEmpty()
+            ? "where all VMs are running"
+            : "where the rollback did not start %s; any other VM is running"
+                .formatted(UserText.names(notStarted, vm -> vm));
+    return pending.vms().isEmpty() ? allRun : "where these VMs are not running yet: " + VmMessages.of(pending);
   }
 
   /** Goes by the reason, because a rollback reads its cause back from the status as text. */

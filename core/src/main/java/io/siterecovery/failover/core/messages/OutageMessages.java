@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.messages;
+import io.siterecovery.model.FencePolicy;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.refusal.OutageCause;
@@ -40,12 +41,18 @@ public final class OutageMessages {
 
   /** See {@link io.siterecovery.common.ParameterCache}. */
   public static String fenceIgnored(ClusterId site) {
-    return "the API server of %s ignores changes to the fence (kubernetes issue 130887), so a VM that is started at the wrong site is stopped only afterwards. Restart each kube-apiserver of %1$s"
+    return "the API server of %s ignores changes to the fence (kubernetes issue 130887), so nothing keeps a VM or a pod from opening a disk at the wrong site. Restart each kube-apiserver of %1$s"
         .formatted(site);
   }
 
   public static String podsNotExempt(ClusterId site) {
     return "the control plane cannot annotate the pods of VMs on %s, so the HA controller can restart a VM there after it has failed over. Apply deploy/rbac-workload.yaml on %1$s"
         .formatted(site);
+  }
+
+  public static String fenceNotEnforced(ClusterId site) {
+    return ("%s does not enforce the fence, so a VM or a pod can open a disk there while the other site writes to it."
+            + " If pgctl status names no other cause, apply deploy/rbac-workload.yaml there. Before Kubernetes 1.30, %s")
+        .formatted(site, FencePolicy.HOW_TO_ENABLE);
   }
 }

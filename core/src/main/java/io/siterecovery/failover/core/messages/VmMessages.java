@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.messages;
+import io.siterecovery.model.UnprotectedVm;
 
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -91,10 +92,11 @@ public final class VmMessages {
         .formatted(source, Commands.describeVmi(vm, namespace), retry(target));
   }
 
-  public static String notFenced(ClusterId target) {
-    return "it joined the group or lost its annotations during the failover, so it may still be running at the other site; "
-        + retry(target);
+  public static String unjoined(UnprotectedVm vm, ClusterId target) {
+    return "it had not joined the group, and was left as it was (%s). Once pgctl status shows it as a member, %s"
+        .formatted(vm.message(), retry(target));
   }
+
 
   public static String notJoined(List<String> vms) {
     return "VMs that have not joined the group were not failed over: "

@@ -1,4 +1,6 @@
 package io.siterecovery.failover.core.ownership;
+import java.util.TreeMap;
+import java.util.Map;
 
 import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import java.util.ArrayList;
@@ -25,7 +27,10 @@ import java.util.stream.Stream;
  *     safe
  * @param fromSnapshots VMs that are to start on restored disks, and may not have them yet. They are
  *     recorded in the write that transfers them, so that write alone decides between a snapshot and
- *     the VM's own disks
+  *     the VM's own disks
+ * @param members the VMs that have joined, each with its PVCs. A VM is added only once it is fenced
+ *     at the standby site, and its copies are created only after that. Empty until the first VMs
+ *     have joined, as in a record of format 12; the fences and tokens then show the members
  */
 public record Ownership(
     Owner owner,
@@ -35,7 +40,7 @@ public record Ownership(
     List<HistoryEntry> history,
     Optional<DesiredPower> pendingState,
     Set<String> notRecovered,
-    List<FromSnapshot> fromSnapshots) {
+    List<FromSnapshot> fromSnapshots, Optional<Map<String, Set<String>>> members) {
 
   static final int HISTORY_LIMIT = 200;
 
@@ -68,6 +73,7 @@ public record Ownership(
     history = List.copyOf(history);
     notRecovered = Set.copyOf(notRecovered);
     fromSnapshots = List.copyOf(fromSnapshots);
+ members = members.map(Map::copyOf);
   }
 
   public Ownership(
@@ -76,7 +82,7 @@ public record Ownership(
       Optional<Lock> lock,
       Optional<Instance> instance,
       List<HistoryEntry> history) {
-    this(owner, epoch, lock, instance, history, Optional.empty(), Set.of(), List.of());
+    this(owner, epoch, lock, instance, history, Optional.empty(), Set.of(), List.of(), Optional.empty());
   }
 
   /** The initial record of each group: no site owns it. */
@@ -84,15 +90,47 @@ public record Ownership(
     return new Ownership(new Owner.Unclaimed(), 0, Optional.empty(), Optional.empty(), List.of());
   }
 
-  /**
-   * Sets the first active site, after both sites were observed and VMs run on this cluster only.
-   */
+  /** Sets the first active site. */
   public Ownership ownedBy(ClusterId cluster) {
     return moveTo(new Owner.At(cluster), lock, history, Optional.empty(), Set.of());
   }
 
+  public boolean hasMember(String vm) {
+    return notRecovered.contains(vm) || members.filter(all -> all.containsKey(vm)).isPresent();
+  }
+
+  /** The recorded members with their PVCs, in the order of their names. */
+  public Map<String, Set<String>> recorded() {
+    return new TreeMap<>(members.orElse(Map.of()));
+  }
+
+  public Ownership withMembers(Map<String, Set<String>> all) {
+    return withMembers(Optional.of(all));
+  }
+
+  private Ownership withMembers(Optional<Map<String, Set<String>>> all) {
+    return new Ownership(
+        owner, epoch, lock, instance, history, pendingState, notRecovered, fromSnapshots, all);
+  }
+
+  /** Makes exactly these VMs the members. */
+  public Ownership withMemberNames(Set<String> vms) {
+    Map<String, Set<String>> all = recorded();
+    all.keySet().retainAll(vms);
+    vms.forEach(vm -> all.putIfAbsent(vm, Set.of()));
+    return withMembers(all);
+  }
+
+  /** Forgets VMs that have left the group. They may join one like any other VM. */
+  public Ownership without(Set<String> vms) {
+    Map<String, Set<String>> all = recorded();
+    all.keySet().removeAll(vms);
+    return recalled(vms).withMembers(members.map(_ -> all));
+  }
+
+
   /**
-   * Raises the epoch to the highest one in the VMs' fencing tokens. This is needed if the
+   * Raises the epoch to the highest one at the sites. This is needed if the
    * GroupOwnership was lost, because new tokens must be higher than the old ones.
    */
   public Ownership notBefore(long observed) {
@@ -104,7 +142,7 @@ public record Ownership(
         history,
         pendingState,
         notRecovered,
-        fromSnapshots);
+        fromSnapshots, members);
   }
 
   /**
@@ -112,7 +150,7 @@ public record Ownership(
    * the group together with an old Failover, that Failover must not run again.
    */
   public Ownership retired() {
-    return moveTo(new Owner.Unclaimed(), lock, history, Optional.empty(), Set.of());
+    return moveTo(new Owner.Unclaimed(), lock, history, Optional.empty(), Set.of()).withMembers(Optional.empty());
   }
 
   /**
@@ -154,7 +192,7 @@ public record Ownership(
         with(record),
         Optional.of(DesiredPower.RUNNING),
         notRecovered,
-        fromSnapshots);
+        fromSnapshots, members);
   }
 
   /**
@@ -176,7 +214,7 @@ public record Ownership(
   public Ownership withMoreNotRecovered(Set<String> vms) {
     Set<String> all = new HashSet<>(notRecovered);
     all.addAll(vms);
-    return new Ownership(owner, epoch, lock, instance, history, pendingState, all, fromSnapshots);
+    return new Ownership(owner, epoch, lock, instance, history, pendingState, all, fromSnapshots, members);
   }
 
   /** Grant for VMs that an earlier failover did not recover, once they are verified. */
@@ -191,7 +229,7 @@ public record Ownership(
         history,
         pendingState,
         still,
-        fromSnapshots.stream().filter(one -> !vms.contains(one.virtualMachine())).toList());
+        fromSnapshots.stream().filter(one -> !vms.contains(one.virtualMachine())).toList(), members);
   }
 
   /** Part of a Grant: this VM starts on restored disks. */
@@ -205,7 +243,7 @@ public record Ownership(
   }
 
   private Ownership withSnapshots(List<FromSnapshot> vms) {
-    return new Ownership(owner, epoch, lock, instance, history, pendingState, notRecovered, vms);
+    return new Ownership(owner, epoch, lock, instance, history, pendingState, notRecovered, vms, members);
   }
 
   /** Grant for all VMs: to the target, or to the source in a rollback. */
@@ -238,13 +276,13 @@ public record Ownership(
         history,
         pendingState,
         notRecovered,
-        fromSnapshots);
+        fromSnapshots, members);
   }
 
   /** Clears the pending desired state, once the ProtectionGroup at the active site has it. */
   public Ownership settled() {
     return new Ownership(
-        owner, epoch, lock, instance, history, Optional.empty(), notRecovered, fromSnapshots);
+        owner, epoch, lock, instance, history, Optional.empty(), notRecovered, fromSnapshots, members);
   }
 
   public boolean hasPendingState(DesiredPower what) {
@@ -260,7 +298,7 @@ public record Ownership(
         history,
         pendingState,
         notRecovered,
-        fromSnapshots);
+        fromSnapshots, members);
   }
 
   /**
@@ -269,7 +307,7 @@ public record Ownership(
    */
   public Ownership asIfOwnedBy(ClusterId home) {
     return new Ownership(
-        new Owner.At(home), epoch, lock, instance, history, pendingState, Set.of(), fromSnapshots);
+        new Owner.At(home), epoch, lock, instance, history, pendingState, Set.of(), fromSnapshots, members);
   }
 
   /** VMs that stay stopped at this cluster although the group may run there. */
@@ -344,6 +382,6 @@ public record Ownership(
       Set<String> without) {
     // Restored disks exist at one site only.
     List<FromSnapshot> kept = next.home().equals(owner.home()) ? fromSnapshots : List.of();
-    return new Ownership(next, epoch + 1, by, instance, past, desired, without, kept);
+    return new Ownership(next, epoch + 1, by, instance, past, desired, without, kept, members);
   }
 }

@@ -32,7 +32,9 @@ public sealed interface FailureCause extends Cause {
   record SourceNotFenced(GroupId group, ClusterId source, Duration timeout)
       implements FailureCause {}
 
-  record SourceDidNotStop(ClusterId source, PendingVms vms, Optional<SuspendedIo> io)
+  record FenceNotEnforced(ClusterId source) implements FailureCause {}
+
+ record SourceDidNotStop(ClusterId source, PendingVms vms, Optional<SuspendedIo> io)
       implements FailureCause {}
 
   record SourceLost(GroupId group, ClusterId source, ClusterId target) implements FailureCause {}
@@ -44,10 +46,7 @@ public sealed interface FailureCause extends Cause {
       GroupId group, ClusterId target, List<ReplicaIssue> issues, List<String> commands)
       implements FailureCause {}
 
-  /**
-   * @param notRecovered the VMs with their reasons
-   */
-  record NoVmStarted(ClusterId target, String notRecovered) implements FailureCause {}
+
 
   record TargetDidNotStart(
       ClusterId target, PendingVms vms, Optional<BlockingTaints> taints, StartObstacles obstacles)
@@ -59,8 +58,9 @@ public sealed interface FailureCause extends Cause {
    * The source owns the group again.
    *
    * @param notRunning VMs that have not restarted; empty if the group is to stay stopped
+   * @param notStarted VMs that are kept off or missing, or that are not members now
    */
-  record RolledBack(Cause cause, GroupId group, ClusterId source, Optional<PendingVms> notRunning)
+  record RolledBack(Cause cause, GroupId group, ClusterId source, Optional<PendingVms> notRunning, List<String> notStarted)
       implements FailureCause {}
 
   /** The source owns the group again, but has none of its VMs. */

@@ -95,7 +95,7 @@ class AfterTransferTest extends FailoverScene {
   @Test
   void a_closed_node_of_the_target_is_named() {
     Side open = startingOn("n2");
-    world.target = new Side(true, open.vms(), open.desired(), false, List.of(), Set.of("n2"));
+    world.target = new Side(true, open.vms(), open.desired(), false, Set.of("n2"));
     assertThat(BlockingReason.of(new StartingVms(accepted(), LATER), world.observe(), "prod"))
         .startsWith("not running yet: vm; node n2 accepts no new VMs")
         .endsWith("kubectl describe node n2");
@@ -105,7 +105,7 @@ class AfterTransferTest extends FailoverScene {
   void vms_get_more_time_to_start_while_a_node_has_the_startup_taint() {
     world.ownership = GRANTED;
     Side open = side(Power.DOWN);
-    world.target = new Side(true, open.vms(), open.desired(), false, List.of(), Set.of("n2"));
+    world.target = new Side(true, open.vms(), open.desired(), false, Set.of("n2"));
     assertThat(decide(new Granting(accepted(), CLOSED_AT, Rule.P, LATER)))
         .isEqualTo(Decision.of(new StartingVms(accepted(), NOW.plusSeconds(240))));
   }

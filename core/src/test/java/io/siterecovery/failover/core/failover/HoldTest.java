@@ -108,7 +108,7 @@ class HoldTest extends FailoverScene {
     assertThat(decide(proving))
         .isEqualTo(Decision.of(proving, new Effect.TryFence(accepted().source())));
 
-    world.fence = Observation.Fence.REACTIVE;
+    world.fence = Observation.Fence.NOT_ENFORCED;
     Proving held = (Proving) decide(proving).next();
     assertThat(held.held()).isTrue();
 

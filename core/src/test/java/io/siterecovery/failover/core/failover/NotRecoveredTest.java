@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.failover;
+import io.siterecovery.model.UnprotectedVm;
 
 import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.GROUP;
@@ -70,22 +71,15 @@ class NotRecoveredTest extends FailoverScene {
   }
 
   @Test
-  void a_vm_that_the_grant_does_not_cover_is_named_at_the_end() {
-    AcceptedFailover accepted = accepted();
-    Decision granting = decide(new Granting(accepted, CLOSED_AT, Rule.P, LATER));
-    world.ownership = ((WriteOwnership) granting.effects().getFirst()).next();
-    List<Vm> running = List.of(vm("vm", Power.UP, ""));
-    world.target = new Side(true, running, DesiredPower.RUNNING, false, List.of("new"), Set.of());
-    Completed completed = (Completed) decide(new StartingVms(accepted, LATER)).next();
-    assertThat(completed.accepted().notRecovered())
-        .extracting(NotRecovered::vm)
-        .containsExactly("new");
+  void a_member_that_is_not_listed_at_the_transfer_stays_stopped_if_it_is_listed_again() {
+    world.ownership = world.ownership.withMemberNames(Set.of("vm", "unlisted"));
 
-    world.target = new Side(true, List.of(), DesiredPower.RUNNING, false, List.of("new"), Set.of());
-    Failed failed = (Failed) decide(new StartingVms(accepted, LATER)).next();
-    assertThat(failed.why().message())
-        .contains("no VM was started", "new: ", "fail over to cluster2 again");
+    Decision granting = decide(new Granting(accepted(), CLOSED_AT, Rule.P, LATER));
+
+    assertThat(((WriteOwnership) granting.effects().getFirst()).next().notRecovered())
+        .containsExactly("unlisted");
   }
+
 
   @Test
   void an_emergency_leaves_an_unproven_vm_behind_and_starts_the_others() {
@@ -189,16 +183,15 @@ class NotRecoveredTest extends FailoverScene {
             true,
             List.of(vm("vm", Power.UP, "")),
             DesiredPower.RUNNING,
-            false,
-            List.of(),
-            Set.of(),
-            List.of(),
-            List.of("new"));
+            false, Set.of(), List.of(), List.of(new UnprotectedVm("new", UnprotectedVm.NO_GROUP, "it is late")));
 
     Completed completed = (Completed) decide(new StartingVms(accepted(), LATER)).next();
 
     assertThat(completed.unjoined())
         .hasValue("VMs that have not joined the group were not failed over: new");
+    assertThat(completed.accepted().notRecovered())
+        .singleElement()
+        .satisfies(vm -> assertThat(vm.vm() + ": " + vm.why()).startsWith("new: ").contains("it is late"));
   }
 
   @Test

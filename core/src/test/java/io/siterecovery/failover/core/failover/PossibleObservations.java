@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.failover;
+import io.siterecovery.model.UnprotectedVm;
 
 import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.GROUP;
@@ -154,10 +155,10 @@ final class PossibleObservations {
         choose.rarely() ? List.of() : List.of(vm("vm", power), vm("b", power)),
         choose.rarely() ? DesiredPower.STOPPED : DesiredPower.RUNNING,
         /* lost= */ !reachable && choose.either(),
-        /* unverified= */ choose.rarelyOneOf(List.of("c")),
+        
         /* closedNodes= */ choose.rarely() ? Set.of("n2") : Set.of(),
         /* missingPolicies= */ choose.rarelyOneOf(List.of("deny-all")),
-        /* unjoined= */ choose.rarelyOneOf(List.of("d")));
+        /* unjoined= */ choose.rarelyOneOf(List.of(new UnprotectedVm("d", UnprotectedVm.NO_GROUP, "it is late"))));
   }
 
   Replication anyReplication() {

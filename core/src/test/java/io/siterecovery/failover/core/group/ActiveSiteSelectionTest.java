@@ -237,8 +237,8 @@ class ActiveSiteSelectionTest extends GroupScene {
   @Test
   void a_group_stopped_for_a_failover_becomes_active_again_where_it_was_fenced() {
     ownership = Optional.of(Ownership.unclaimed());
-    source.marked(CLOSED);
-    target.marked(AT_SOURCE).copied = true;
+    source.fenced(CLOSED);
+    target.fenced(AT_SOURCE).copied = true;
     assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(SOURCE));
   }
 
@@ -254,6 +254,26 @@ class ActiveSiteSelectionTest extends GroupScene {
     assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(SOURCE));
     target.marked(AT_TARGET);
     source.down();
+    assertThat(actions()).as("tokens on stopped VMs are only a hint").isEmpty();
+    assertThat(condition(statuses().getFirst(), "Owned").message())
+        .contains("the fences do not show", "{\"at\":\"cluster2\"");
+    source.fenced(AT_TARGET);
     assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(TARGET));
+  }
+
+  @Test
+  void the_standby_site_does_not_become_active_because_only_its_vms_have_tokens() {
+    settled();
+    ownership = Optional.of(Ownership.unclaimed());
+    source.down().fencingToken = Optional.empty();
+
+    assertThat(only(WriteOwnership.class).next().owner()).isEqualTo(new Owner.At(SOURCE));
+  }
+
+  @Test
+  void a_fence_that_is_newer_than_the_record_freezes_the_group_without_any_token() {
+    source.up().fenced(CLOSED);
+
+    assertThat(observe().frozenBy()).isPresent();
   }
 }

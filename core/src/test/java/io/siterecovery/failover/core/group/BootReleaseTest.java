@@ -86,7 +86,9 @@ class BootReleaseTest extends GroupScene {
   void a_group_that_never_had_an_active_site_may_start_if_the_other_site_is_idle() {
     ownership = Optional.of(Ownership.unclaimed());
     source.up().fencingToken = Optional.empty();
+    source.fencedBy = Optional.empty();
     target.fencingToken = Optional.empty();
+    target.fencedBy = Optional.empty();
     assertThat(release()).isEqualTo(HELD);
     target.down();
     assertThat(release()).isEqualTo(RELEASED);

@@ -201,7 +201,7 @@ class GroupReportTest extends GroupScene {
     target.fenceHolds = Optional.empty();
     assertThat(statuses()).as("whoever starts asks again").isEmpty();
     target.fenceHolds = Optional.of(false);
-    assertThat(condition(statuses().getFirst(), "Fenced").reason()).isEqualTo("Reactive");
+    assertThat(condition(statuses().getFirst(), "Fenced").reason()).isEqualTo("NotEnforced");
   }
 
   @Test
@@ -314,24 +314,20 @@ class GroupReportTest extends GroupScene {
     settled();
     source.marked(AT_TARGET);
     assertThat(condition(statuses().getFirst(), "Owned").message())
-        .contains("kubectl delete groupownership " + GROUP.ownershipName() + " -n dr-prod");
+        .contains("kubectl patch groupownership " + GROUP.ownershipName() + " -n dr-prod", "\"at\":\"cluster1\"");
     target.up();
     assertThat(condition(statuses().getFirst(), "SplitBrainSuspected").status())
         .as("nothing tells the good side")
         .isEqualTo("Unknown");
   }
 
-  /**
-   * Deleting the GroupOwnership would not help: an active site is selected only if both are
-   * reachable.
-   */
+  
   @Test
   void while_a_site_is_down_a_user_can_set_the_active_site() {
     settled();
     source.known = false;
     target.copied = true;
-    target.marked(AT_TARGET);
-    String patch =
+    target.marked(AT_TARGET).fencedBy = Optional.empty(); String patch =
         "kubectl patch groupownership %s -n dr-prod --type merge -p '{\"spec\":{\"holder\":{\"at\":\"%s\""
             .formatted(GROUP.ownershipName(), TARGET);
     assertThat(condition(statuses().getFirst(), "Owned").message())

@@ -81,7 +81,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class GroupScene {
 
   static final ProtectionGroupStatus NO_STATUS = ProtectionGroupStatusBuilder.builder().build();
-  static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE);
+  static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE).withMemberNames(Set.of("vm"));
   static final Ownership CLOSED =
       AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
   static final Ownership AT_TARGET = CLOSED.grant(TARGET);
@@ -282,6 +282,10 @@ public abstract class GroupScene {
     @Nullable Instant instanceDeleted;
     Optional<FencingToken> fencingToken = Optional.empty();
     Optional<FencingToken> fencedBy = Optional.empty();
+    /** What leads to the VM's disk here, and which of that the fence lists with the VM. */
+    Set<String> diskEntries = Set.of();
+
+    Set<String> fencedDisks = Set.of();
     Optional<Boolean> fenceHolds = Optional.of(true);
     ProtectionGroupStatus status = NO_STATUS;
 
@@ -349,13 +353,19 @@ public abstract class GroupScene {
                   (mistyped ? List.of(member(), nobody()) : List.of(member())).stream(),
                   others.stream())
               .toList(),
-          fencedBy.map(c -> new FenceFact(meta("cm", Map.of()), Map.of("vm", c.toString()))),
+          fencedBy.map(c -> new FenceFact(meta("cm", Map.of()), fenceOf(c))),
           fenceHolds,
           heldVms,
           Set.of(),
           Optional.empty(),
           specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))),
           nodes);
+    }
+
+    private Map<String, String> fenceOf(FencingToken token) {
+      Map<String, String> entries = new HashMap<>(Map.of("vm", token.toString()));
+      fencedDisks.forEach(entry -> entries.put(entry, token.toString()));
+      return entries;
     }
 
     /** A member whose name no VM has. */
@@ -416,8 +426,7 @@ public abstract class GroupScene {
           takenBy,
           Optional.ofNullable(vmDefinition)
               .filter(_ -> exists)
-              .map(needs -> Demand.of(GROUP.namespace(), "vm", needs, Map.of(), List.of())),
-          Set.of());
+              .map(needs -> Demand.of(GROUP.namespace(), "vm", needs, Map.of(), List.of())), Set.of(), List.of(), diskEntries);
     }
 
     private Disk disk() {

@@ -6,7 +6,6 @@ import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.group.model.GroupEffect.Means;
 import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.group.model.GroupEffect.Power;
-import io.siterecovery.failover.core.group.power.Fallback;
 import io.siterecovery.failover.core.group.power.PowerNotice;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -15,19 +14,12 @@ import org.junit.jupiter.api.Test;
 class ManualVmsTest extends GroupScene {
 
   @Test
-  void a_start_is_requested_only_where_an_admission_policy_refuses_a_late_request() {
+  void only_a_manual_vm_is_started_by_a_request() {
     settled();
     source.down().runStrategy = "Halted";
     source.recordedStrategy = "Manual";
     source.recordedPower = "on";
     assertThat(only(PatchVm.class).means()).isEqualTo(Means.START_REQUEST);
-    source.fenceHolds = Optional.of(false);
-    assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
-    assertThat(Fallback.of(only(PatchVm.class)).map(Fallback::kind))
-        .contains(Fallback.Kind.START_BY_SPEC);
-    source.fenceHolds = Optional.empty();
-    assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
-    source.fenceHolds = Optional.of(true);
     source.recordedStrategy = "RerunOnFailure";
     assertThat(only(PatchVm.class).means()).isEqualTo(Means.SPEC);
   }

@@ -79,6 +79,8 @@ class MemberRemovalTest {
               assertThat(u.goneFrom()).isEqualTo(u.at());
             });
     fencedAndGone = Set.of();
+    assertThat(steps()).singleElement().isInstanceOf(Step.RetireOwnership.class);
+    ownership = ownership.retired();
     assertThat(steps()).singleElement().isInstanceOf(Step.ForgetOwnership.class);
   }
 
@@ -90,12 +92,26 @@ class MemberRemovalTest {
     assertThat(steps()).hasSize(1);
     assertThat(hold.effects())
         .allMatch(effect -> effect.site().equals(Optional.of(SOURCE)))
-        .anyMatch(e -> e instanceof GroupEffect.Fence f && f.vms().equals(Set.of("vm")))
+        .anyMatch(e -> e instanceof GroupEffect.Fence f && f.entries().equals(Set.of("vm")))
         .anyMatch(e -> e instanceof GroupEffect.PatchVm p && p.power() == GroupEffect.Power.STOP);
     fenced = true;
     there = member(true, false, false, false);
     assertThat(steps())
         .containsExactly(new Step.RemoveToken(TARGET, "vm", here.vm().orElseThrow()));
+  }
+
+  @Test
+  void a_recorded_vm_is_halted_there_without_any_token_and_then_leaves_the_record() {
+    grantedWhileTheSourceWasLost();
+    ownership = ownership.withMemberNames(Set.of("vm"));
+    here = withToken(here, "");
+    there = withToken(there, "");
+    assertThat(steps()).singleElement().isInstanceOf(Step.Hold.class);
+
+    fenced = true;
+    there = member(false, false, false, false);
+    assertThat(steps())
+        .containsExactly(new Step.Forget(new ObservedOwnership("o", "1", ownership), Set.of("vm")));
   }
 
   @Test
@@ -168,8 +184,7 @@ class MemberRemovalTest {
   void nothing_is_kept_of_the_group_of_a_verification() {
     leaving = false;
     grantedWhileTheSourceWasLost();
-    id = new GroupId(GROUP.namespace(), "site-recovery-verify-x7k2mq");
-    assertThat(steps()).singleElement().isInstanceOf(Step.ForgetOwnership.class);
+    id = new GroupId(GROUP.namespace(), "site-recovery-verify-x7k2mq"); ownership = ownership.retired(); assertThat(steps()).singleElement().isInstanceOf(Step.ForgetOwnership.class);
   }
 
   @Test
@@ -194,7 +209,7 @@ class MemberRemovalTest {
     leaving = false;
     assertThat(steps())
         .containsExactly(
-            new Step.ForgetLeftBehind(new ObservedOwnership("o", "1", ownership), Set.of("vm")));
+            new Step.Forget(new ObservedOwnership("o", "1", ownership), Set.of("vm")));
   }
 
   @Test

@@ -4,10 +4,8 @@ import static io.siterecovery.failover.core.Fixtures.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.failover.FailoverStep;
-import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
 import io.siterecovery.failover.core.group.model.GroupEffect.Power;
-import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.group.power.PowerConflict;
@@ -69,21 +67,9 @@ class PendingStartsTest extends GroupScene {
     assertThat(only(PatchVm.class).halts()).isTrue();
   }
 
-  @Test
-  void a_vm_with_a_pending_request_counts_as_stopped_only_behind_an_enforced_fence() {
-    settled();
-    pending(source, "Halted");
-    assertThat(powerAtSource()).isEqualTo(Observation.Power.DOWN);
-    source.fenceHolds = Optional.of(false);
-    assertThat(powerAtSource()).isEqualTo(Observation.Power.BETWEEN);
-    source.startRequested = false;
-    assertThat(powerAtSource()).isEqualTo(Observation.Power.DOWN);
-  }
 
-  private Observation.Power powerAtSource() {
-    GroupObservation.Site site = observe().site(source.cluster).orElseThrow();
-    return site.members().getFirst().effectivePower(site);
-  }
+
+
 
   @Test
   void the_crash_of_a_manual_vm_is_no_conflict_with_another_tool() {

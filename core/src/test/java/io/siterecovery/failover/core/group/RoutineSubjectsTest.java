@@ -199,7 +199,7 @@ class RoutineSubjectsTest extends NetworkScene {
         like.takenBy(),
         like.demand(),
         like.localDiscs(),
-        like.unprovisioned());
+        like.unprovisioned(), like.diskEntries());
   }
 
   private void endpoint(String service, boolean ready) {

@@ -1,16 +1,12 @@
 package io.siterecovery.failover.core.group;
+import io.siterecovery.failover.core.group.status.GroupReport;
 
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
-import static io.siterecovery.failover.core.Fixtures.peer;
 import static io.siterecovery.failover.core.Fixtures.replication;
-import static io.siterecovery.failover.core.Fixtures.sourceReport;
-import static io.siterecovery.failover.core.Fixtures.targetReport;
-import static io.siterecovery.failover.core.Fixtures.with;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
 import java.util.List;
@@ -20,24 +16,23 @@ import org.junit.jupiter.api.Test;
 class TwoPrimariesTest extends GroupScene {
 
   TwoPrimariesTest() {
-    settled();
+ settled();
+ }
+
+
+  @Test
+  void a_site_that_does_not_enforce_the_fence_blocks_only_planned_failovers() {
     target.fenceHolds = Optional.of(false);
-    replication =
-        replication(with(sourceReport(), s -> peer(s, TwoPrimariesTest::twice)), targetReport());
-  }
 
-  @Test
-  void warns_of_two_primaries_without_an_admission_policy() {
     assertThat(ready())
-        .startsWith("ready for a planned failover")
-        .contains("DRBD allows two primaries for vm-disk, and cluster2 has no admission policy");
+        .startsWith("cluster2 does not enforce the fence")
+        .contains("--feature-gates=ValidatingAdmissionPolicy=true", "--runtime-config=");
+    assertThat(new GroupReport(observe()).preflightInput(Optional.of(TARGET), true).refused())
+        .isEmpty();
   }
 
-  @Test
-  void where_a_policy_refuses_the_start_there_is_nothing_to_report() {
-    target.fenceHolds = Optional.of(true);
-    assertThat(ready()).doesNotContain("two primaries");
-  }
+
+
 
   @Test
   void a_disk_that_a_pod_holds_open_at_the_standby_site_is_reported() {
@@ -69,18 +64,5 @@ class TwoPrimariesTest extends GroupScene {
     return String.valueOf(condition(statuses().getFirst(), "ReadyForFailover").message());
   }
 
-  private static Peer twice(Peer p) {
-    return new Peer(
-        p.name(),
-        p.nodeId(),
-        p.connection(),
-        p.role(),
-        p.apInFlightBytes(),
-        p.volumes(),
-        "C",
-        true,
-        true,
-        null,
-        null);
-  }
+
 }

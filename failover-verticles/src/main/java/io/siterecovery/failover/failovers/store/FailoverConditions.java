@@ -137,7 +137,7 @@ final class FailoverConditions {
       }
       case StartingVms s -> {
         set("Granted", "True", "Granted", "ownership transferred to " + s.accepted().target());
-        notRecovered(s.accepted());
+        notRecovered(s.accepted(), true);
         s.work().ifPresent(this::untainted);
       }
       case RollingBack _ -> {
@@ -149,7 +149,7 @@ final class FailoverConditions {
       case Completed _ when request.isReprotect() ->
           ended("True", "Completed", FailoverStatuses.message(request, next));
       case Completed c -> {
-        notRecovered(c.accepted());
+        notRecovered(c.accepted(), c.unjoined().isEmpty());
         c.unjoined().ifPresent(sentence -> set(JOINED, "False", "NotJoined", sentence));
         set("TargetRunning", "True", "Running", "VMs are running on " + c.accepted().target());
         ended("True", "Completed", FailoverStatuses.message(request, next));
@@ -179,12 +179,7 @@ final class FailoverConditions {
     if (ADMISSION.equals(by)) {
       set("SourceFenced", "True", ADMISSION, "VMs cannot be started on " + accepted.source());
     } else {
-      set(
-          "SourceFenced",
-          "True",
-          "Reactive",
-          accepted.source()
-              + " has no fencing admission policy; any VM started there is stopped within seconds");
+      set("SourceFenced", "False", "NotEnforced", accepted.source() + " does not enforce the fence");
     }
   }
 
@@ -251,13 +246,13 @@ final class FailoverConditions {
             set(OVERRIDDEN, "True", reason, String.join("; ", byReason.values()) + through));
   }
 
-  private void notRecovered(AcceptedFailover accepted) {
+  private void notRecovered(AcceptedFailover accepted, boolean allJoined) {
     if (!accepted.notRecovered().isEmpty()) {
       set(
           "LeftBehind",
           "True",
           "HeldStopped",
-          (accepted.keepsNotRecoveredStopped()
+          (allJoined && accepted.keepsNotRecoveredStopped()
                   ? "not recovered; stopped at both sites: "
                   : "not recovered on " + accepted.target() + ": ")
               + NotRecovered.describe(accepted.notRecovered()));

@@ -354,10 +354,7 @@ final class FailoverStatuses {
                   .orElse("");
       case RollingBack(var accepted, var why, _, _) ->
           "rolling back to " + accepted.source() + ": " + why.message();
-      case Completed(var accepted, var unjoined) ->
-          unjoined
-              .map(sentence -> sentence + "; " + completed(accepted, "all other VMs"))
-              .orElseGet(() -> completed(accepted, "all VMs"));
+      case Completed(var accepted, var unjoined) -> completed(accepted, unjoined.isEmpty());
       case DryRunPassed(var accepted, var remarks) ->
           DRY_RUN
               + Sentences.joined(
@@ -366,13 +363,13 @@ final class FailoverStatuses {
     };
   }
 
-  private static String completed(AcceptedFailover accepted, String all) {
+  private static String completed(AcceptedFailover accepted, boolean allJoined) {
     return accepted.notRecovered().isEmpty()
-        ? all + " are running on " + accepted.target()
+        ? "all VMs are running on " + accepted.target()
         : "some VMs were not recovered on %s%s: %s"
             .formatted(
                 accepted.target(),
-                accepted.keepsNotRecoveredStopped() ? " and are stopped at both sites" : "",
+                allJoined && accepted.keepsNotRecoveredStopped() ? " and are stopped at both sites" : "",
                 NotRecovered.describe(accepted.notRecovered()));
   }
 

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.view.facts;
+import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.common.HaController;
 import io.siterecovery.events.cluster.ClusterFact;
@@ -243,7 +244,7 @@ final class ChangeDetector {
         : "";
   }
 
-  private static Change fence(
+  private Change fence(
       FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
     if (before == null && after instanceof FenceFact created && created.claims().isEmpty()) {
       return new Change.Machines(key.namespace(), Set.of());
@@ -251,10 +252,20 @@ final class ChangeDetector {
     if (!(before instanceof FenceFact was) || !(after instanceof FenceFact is)) {
       return new Change.Namespace(key.namespace());
     }
-    Set<String> vms = new HashSet<>(was.claims().keySet());
-    vms.addAll(is.claims().keySet());
-    vms.removeIf(vm -> Objects.equals(was.claims().get(vm), is.claims().get(vm)));
-    return new Change.Machines(key.namespace(), vms);
+    Set<String> entries = new HashSet<>(was.claims().keySet());
+    entries.addAll(is.claims().keySet());
+    entries.removeIf(entry -> Objects.equals(was.claims().get(entry), is.claims().get(entry)));
+    Set<String> vms = new HashSet<>();
+    for (String entry : entries) {
+      vms.addAll(
+          FenceEntries.isVm(entry)
+              ? Set.of(entry)
+              : disks.users(key.namespace(), FenceEntries.name(entry)));
+    }
+    // No VM names a second PVC of a disk, or one underneath it.
+    return vms.isEmpty() && !entries.isEmpty()
+        ? new Change.Namespace(key.namespace())
+        : new Change.Machines(key.namespace(), vms);
   }
 
   private static Change resource(

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.view.facts;
+import java.util.stream.Collectors;
 
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.FactKey;
@@ -200,6 +201,21 @@ public final class FactIndex implements ChangeDetector.Disks {
         .findFirst();
   }
 
+  Set<String> claimsOf(String cluster, String namespace, String resource) {
+    return claimsOf(new Volume(cluster, resource)).stream()
+        .filter(claim -> claim.namespace().equals(namespace))
+        .map(PvcRef::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private Set<PvcRef> claimsOf(Volume resource) {
+    Set<PvcRef> of = new HashSet<>();
+    for (String volume : resources.getOrDefault(resource, Set.of())) {
+      of.addAll(claims(new Volume(resource.cluster(), volume)));
+    }
+    return of;
+  }
+
   Set<String> stateDisks(String cluster, String namespace, String vm) {
     return new TreeSet<>(stateDisks.getOrDefault(new Machine(cluster, namespace, vm), Set.of()));
   }
@@ -249,7 +265,9 @@ public final class FactIndex implements ChangeDetector.Disks {
 
   @Override
   public Change volume(String cluster, String volume) {
-    return users(claims(new Volume(cluster, volume)));
+    Volume named = new Volume(cluster, volume);
+    Volume resource = handles.get(named);
+    return users(resource == null ? claims(named) : claimsOf(resource));
   }
 
   /**
@@ -261,9 +279,7 @@ public final class FactIndex implements ChangeDetector.Disks {
     for (String cluster : clusters) {
       Volume named = new Volume(cluster, resource);
       of.addAll(claims(named));
-      for (String volume : resources.getOrDefault(named, Set.of())) {
-        of.addAll(claims(new Volume(cluster, volume)));
-      }
+      of.addAll(claimsOf(named));
     }
     return users(of);
   }

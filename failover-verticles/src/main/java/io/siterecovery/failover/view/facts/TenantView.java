@@ -1,4 +1,6 @@
 package io.siterecovery.failover.view.facts;
+import io.siterecovery.events.cluster.FenceFact;
+import io.siterecovery.model.ApiGroups;
 
 import io.siterecovery.common.Restores;
 import io.siterecovery.events.cluster.ClusterFact;
@@ -226,6 +228,10 @@ public final class TenantView {
         .anyMatch(on -> on.stream().anyMatch(keys::contains));
   }
 
+  public Optional<FenceFact> fence(String cluster, String namespace) {
+    return get(FenceFact.class, cluster, ResourceKind.CONFIG_MAP, namespace, ApiGroups.FENCE);
+  }
+
   /** The VMs that a namespace's start guard holds. */
   public Set<String> heldVms(String cluster, String namespace) {
     return heldVms.getOrDefault(vmsOf(cluster, namespace), Set.of());
@@ -448,6 +454,11 @@ public final class TenantView {
   public Optional<String> neighbour(
       String cluster, String volume, String namespace, Collection<String> vms) {
     return known.links.neighbour(cluster, volume, namespace, vms);
+  }
+
+  /** The PVCs of a namespace whose volumes at a cluster are of this DRBD resource. */
+  public Set<String> claimsOf(String cluster, String namespace, String resource) {
+    return known.links.claimsOf(cluster, namespace, resource);
   }
 
   public FailoverDurations pastFailovers(GroupId group) {

@@ -66,10 +66,7 @@ final class SiteDisplay implements AutoCloseable {
       return;
     }
     completed.add(end);
-    FailoverSummary.printDataWarnings(terminal, preview.group().namespace(), end);
-    if (!Outcome.unjoined(end).isEmpty()) {
-      terminal.warning(group + ": " + Outcome.unjoined(end));
-    }
+FailoverSummary.printDataWarnings(terminal, preview.group().namespace(), end);
     String details = " (" + printer.elapsed().toSeconds() + " s)";
     if (result.isComplete()) {
       terminal.success(

@@ -150,6 +150,18 @@ final class ApiClient implements KubernetesApi {
   }
 
   @Override
+  public Future<GenericKubernetesResource> dryRunCreate(
+      ResourceKind kind, GenericKubernetesResource object) {
+    ObjectKey key = key(kind, object.getMetadata().getNamespace(), object.getMetadata().getName());
+    return read(
+        "dry run on " + key,
+        () -> {
+          server.admission().checkProbe(key, KubernetesJson.tree(object));
+          return object;
+        });
+  }
+
+  @Override
   public Future<GenericKubernetesResource> dryRunPatch(
       ResourceKind kind, String namespace, String name, JsonPatch patch) {
     ObjectKey key = key(kind, namespace, name);

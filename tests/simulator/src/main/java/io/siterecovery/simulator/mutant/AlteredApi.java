@@ -105,6 +105,12 @@ class AlteredApi implements KubernetesApi {
   }
 
   @Override
+  public Future<GenericKubernetesResource> dryRunCreate(
+      ResourceKind kind, GenericKubernetesResource object) {
+    return sound.dryRunCreate(kind, object);
+  }
+
+  @Override
   public Future<GenericKubernetesResource> dryRunPatch(
       ResourceKind kind, String namespace, String name, JsonPatch patch) {
     return sound.dryRunPatch(kind, namespace, name, patch);

@@ -247,8 +247,8 @@ final class GroupMutants {
   private static String key(GroupEffect action) {
     return switch (action) {
       case PatchVm p -> "vm" + p.cluster() + p.name() + p.power() + p.fencingToken();
-      case GroupEffect.Fence f -> "fence" + f.cluster() + f.vms() + f.fencingToken();
-      case GroupEffect.Unfence f -> "unfence" + f.cluster() + f.vms() + f.observed().claims();
+      case GroupEffect.Fence f -> "fence" + f.cluster() + f.entries() + f.fencingToken();
+      case GroupEffect.Unfence f -> "unfence" + f.cluster() + f.entries() + f.observed().claims();
       case GroupEffect.CreateOwnership c -> c.toString() + c.hashCode();
       case GroupEffect.WriteOwnership w -> "own" + w.observed().resourceVersion() + w.next();
       case GroupEffect.MakeCopy c -> "copy" + c.cluster() + c.copyOf();

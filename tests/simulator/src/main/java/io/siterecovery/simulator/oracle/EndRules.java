@@ -1,4 +1,5 @@
 package io.siterecovery.simulator.oracle;
+import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
@@ -265,6 +266,13 @@ public final class EndRules {
       if (!truth.listed(site, group.namespace(), machine.name())) {
         found.unless(waiting, "FenceIsEnforced", machine + " is not fenced on " + site);
       }
+      for (String claim : machine.claims()) {
+        if (world.volume(site, machine, claim).filter(world.disk(machine, claim).name()::equals).isPresent()
+            && truth.hasPvcs(machine, World.otherThan(site))
+            && !truth.listed(site, group.namespace(), FenceEntries.ofClaim(claim))) {
+          found.unless(waiting, "DisksAreFenced", "PVC " + claim + " is not fenced on " + site);
+        }
+      }
       Admission admission = world.at(site).admission();
       if (admission.served() && !admission.inForce(group.namespace())) {
         found.accept("FenceIsEnforced", "no admission policy enforces the fence on " + site);
@@ -336,7 +344,7 @@ public final class EndRules {
         found.unless(
             excuses
                 .waitsToJoin(group, machine, World.otherThan(site))
-                .or(() -> excuses.addedAfterFencing(machine, site))
+                
                 .or(() -> excuses.powerContested(group, machine, site)),
             "DesiredVmsRun",
             machine + " is not running on its active site " + site);

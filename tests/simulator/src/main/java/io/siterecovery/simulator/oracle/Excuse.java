@@ -7,16 +7,15 @@ import java.util.Locale;
  * them. Users can meet each one, so each has a section in {@code docs/reference/limits.md}.
  */
 public enum Excuse {
-  WAITS_TO_JOIN("A VM is not fenced until it has joined its group"),
-  ADDED_AFTER_FENCING("A VM that you add during a failover stays behind"),
-  ADDED_WHILE_SITE_IS_DOWN("A VM that you protect while its site is down"),
-  TOKEN_MISSING("A VM without its fencing token is not recovered"),
+  WAITS_TO_JOIN("A VM that is set to run at both sites before it joins its group"),
+  
+  
+  
   SURVIVORS_CUT_OFF("The surviving site's nodes are cut off from each other"),
 
   QUORUM_AT_LOST_SITE("The active site can lose its quorum with the standby site"),
   NEW_DISKS_UNSEEN("Disks that you replace just before a site is lost"),
 
-  OWNERSHIP_DELETED("Deleting a GroupOwnership can start a VM twice"),
   CLOCK_AHEAD("The clocks of the control plane and Kafka must agree"),
   POWER_CONTESTED("Another tool keeps stopping a VM"),
 

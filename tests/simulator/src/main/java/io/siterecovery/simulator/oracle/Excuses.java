@@ -44,13 +44,7 @@ record Excuses(World world, StoredState truth) {
     return when(isKeptOut(group, machine, standby) && isReported, Excuse.WAITS_TO_JOIN);
   }
 
-  /** The same situation at the end of a failover, whose message must name the VM. */
-  Optional<Excuse> tookNoPart(Group group, Machine machine, Stored failover) {
-    String standby = World.otherThan(failover.text("status", "targetCluster"));
-    String summary = failover.text("status", "message").split(";", 2)[0];
-    boolean isReported = summary.contains("have not joined") && summary.contains(machine.name());
-    return when(isKeptOut(group, machine, standby) && isReported, Excuse.WAITS_TO_JOIN);
-  }
+
 
   private boolean isKeptOut(Group group, Machine machine, String standby) {
     boolean isCaused =
@@ -74,39 +68,9 @@ record Excuses(World world, StoredState truth) {
         Excuse.WAITS_TO_JOIN);
   }
 
-  /**
-   * A user listed the VM after its group had begun to leave, so it was not synced or not stopped.
-   */
-  Optional<Excuse> addedAfterFencing(Machine machine, String target) {
-    boolean isSynced = vm(machine, target).isPresent() && truth.hasPvcs(machine, target);
-    String source = World.otherThan(target);
-    // If the source is lost, another failover must recover the VM.
-    boolean staysAtSource =
-        world.reaches(source) && !world.at(source).isOff() && isOnAndUnfenced(machine, source);
-    return when(
-        truth.users().wasUnlistedAtFailover(machine) && (!isSynced || staysAtSource),
-        Excuse.ADDED_AFTER_FENCING);
-  }
 
-  /**
-   * The copy has no token, and the source still shows a guest that has died with its node. The
-   * control plane cannot tell this VM from one that joined after the failover had verified the
-   * source.
-   */
-  Optional<Excuse> tokenMissing(Machine machine, String target) {
-    boolean isCaused =
-        truth.users().hasUnmarked(machine)
-            // It left after the failover had halted it. Any other late VM must be recovered.
-            || (truth.users().hasUnlisted(machine)
-                && vm(machine, World.otherThan(target)).filter(WriteRules::halted).isPresent());
 
-    boolean looksAlive =
-        world
-            .at(World.otherThan(target))
-            .get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, machine.namespace(), machine.name())
-            .isPresent();
-    return when(isCaused && hasNoToken(machine, target) && looksAlive, Excuse.TOKEN_MISSING);
-  }
+
 
   /**
    * A node cannot reach the other nodes of the target. That is an excuse only if none of them can
@@ -150,21 +114,9 @@ record Excuses(World world, StoredState truth) {
                 && (other.hasQuorum() || !cut.hasQuorum())));
   }
 
-  /** The guest's site has returned without knowing that the VM is protected, and has started it. */
-  Optional<Excuse> addedWhileSiteWasDown(Stream<Guest> guests) {
-    return when(
-        guests.anyMatch(guest -> truth.users().hasAddedWhileOff(guest.machine(), guest.site())),
-        Excuse.ADDED_WHILE_SITE_IS_DOWN);
-  }
 
-  /** A user has deleted the GroupOwnership, and the status says how to record the active site. */
-  Optional<Excuse> lostItsActiveSite(Group group) {
-    boolean isReported =
-        statuses(group).anyMatch(status -> status.toString().contains("was the last active site"));
-    return when(
-        truth.users().hasReset(group) && truth.unclaimed(group) && isReported,
-        Excuse.OWNERSHIP_DELETED);
-  }
+
+
 
   /** Users have switched the VM more often than the product switches it back, and it says so. */
   Optional<Excuse> powerContested(Group group, Machine machine, String site) {

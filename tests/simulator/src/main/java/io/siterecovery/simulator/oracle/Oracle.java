@@ -48,7 +48,8 @@ public final class Oracle {
   private final BootRules boot;
   private final TaintRules taints;
   private final DiskRules disks;
-  private final KeepRules keep;
+  private final FenceRules fences;
+ private final KeepRules keep;
   private final EndRules end;
   private final RescueRules rescue;
   private final Isolation isolation;
@@ -75,7 +76,8 @@ public final class Oracle {
     this.boot = new BootRules(world, truth, events::micros, violations);
     this.taints = new TaintRules(world, truth, events::micros, violations);
     this.disks = new DiskRules(world, truth, violations);
-    this.keep = new KeepRules(world, truth, events::micros, violations);
+    this.fences = new FenceRules(world, truth, violations);
+ this.keep = new KeepRules(world, truth, events::micros, violations);
     this.end = new EndRules(world, truth, disks, violations);
     this.rescue = new RescueRules(world, truth, ownerships, events::micros, trace, violations);
     this.isolation = new Isolation(world, violations);
@@ -133,7 +135,8 @@ public final class Oracle {
     ownerships.landed(change);
     writes.landed(change);
     disks.landed(change);
-    keep.landed(change);
+    fences.landed(change);
+ keep.landed(change);
     taints.landed(change);
     progress.landed(change);
     loss.landed(change);
@@ -201,8 +204,7 @@ public final class Oracle {
       if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
         doubleWriters.hasTwoWriters(machine);
         if (world.guests(machine).noneMatch(this::isExcused)) {
-          foundUnless(
-              truth.excuses().addedWhileSiteWasDown(world.guests(machine)),
+          found(
               "SingleWriter",
               "two writers: " + world.guests(machine).map(Guest::toString).toList());
         }
@@ -228,8 +230,7 @@ public final class Oracle {
       if (resource.primaryCount() > 1
           && resource.quoratePrimaries() > 1
           && world.guestsOf(resource).noneMatch(this::isExcused)) {
-        foundUnless(
-            truth.excuses().addedWhileSiteWasDown(world.guestsOf(resource)),
+        found(
             "SinglePrimary",
             "two primaries: " + resource.primaries().map(Replica::toString).toList());
       }

@@ -1,4 +1,5 @@
 package io.siterecovery.simulator.oracle;
+import io.siterecovery.failover.core.ownership.ClusterId;
 
 import static java.util.Objects.requireNonNull;
 
@@ -48,7 +49,8 @@ final class OwnershipRules {
   private final RecoveryRules recovery;
   private final FalseConfirmations confirmations;
   private final Map<Group, Long> heldSince = new HashMap<>();
-  private final Map<Group, Long> movedAt = new HashMap<>();
+  private final Map<Group, ClusterId> lastActiveSites = new HashMap<>();
+ private final Map<Group, Long> movedAt = new HashMap<>();
 
   OwnershipRules(
       World world,
@@ -116,9 +118,10 @@ final class OwnershipRules {
       followed(group, before, next);
       return;
     }
-    truth.users().failsOver(group, next.owner() instanceof Owner.Moving);
+    
     switch (next.owner()) {
       case Owner.Unclaimed() -> {
+        lastActiveSites.remove(group);
         // The record of a group that a user has deleted keeps only its history.
         if (!isDeletedByUser(group)) {
           found.accept(
@@ -138,6 +141,10 @@ final class OwnershipRules {
       }
       case Owner.At(var at) -> {
         heldSince.put(group, now.getAsLong());
+        ClusterId last = lastActiveSites.put(group, at);
+        if (before.owner() instanceof Owner.Unclaimed && last != null && !last.equals(at)) {
+          found.accept("ActiveSiteIsKept", group + " became active on " + at + " without a failover");
+        }
         if (before.owner() instanceof Owner.At) {
           found.accept(
               "FencingComesFirst",
@@ -175,7 +182,11 @@ final class OwnershipRules {
   }
 
   private List<Machine> went(Group group, Ownership next) {
-    return members(group).stream().filter(m -> !next.notRecovered().contains(m.name())).toList();
+    // A VM that is not recorded is not transferred, and DisksAreFenced keeps it from starting.
+    return members(group).stream()
+        .filter(m -> !next.notRecovered().contains(m.name()))
+        .filter(m -> next.hasMember(m.name()) || !truth.mayNotHaveJoined(group, m))
+        .toList();
   }
 
   /** When ownership is transferred, no VM at the source can write, and the target has all data. */

@@ -1,6 +1,6 @@
 package io.siterecovery.simulator.oracle;
+import java.util.List;
 
-import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
@@ -136,24 +136,18 @@ final class ProgressRules {
           world.kubeVirt(target).guest(machine).filter(Guest::hasRun).isPresent()
               || world.kubeVirt(target).hasRunSince(machine, ownerships.heldSince(group.get()));
       boolean should =
-          truth.isMember(group.get(), machine)
-              && wasDefined(machine, target, begun.getOrDefault(failover.uid(), 0L))
+          isListed(group.get(), machine, failover) && wasDefined(machine, target, begun.getOrDefault(failover.uid(), 0L))
               && !truth.isLeftBehind(group.get(), machine)
-              && !isNamedAsUnmarked(failover, machine, target)
+              && !isNamedAsUnjoined(failover, group.get(), machine)
               && !isNamedAsWithoutPvc(failover, machine, target);
       if (should && !ran) {
-        found.unless(
-            truth
-                .excuses()
-                .addedAfterFencing(machine, target)
-                .or(() -> truth.excuses().tookNoPart(group.get(), machine, failover))
-                .or(() ->
-                    truth
-                        .excuses()
-                        .tokenMissing(machine, target)
-                        .filter(_ -> isNamed(failover, machine))),
-            "CompletedMeansRunning",
-            change.key() + " is Completed, but " + machine + " never ran");
+        found.accept(
+            "CompletedMeansRunning", change.key() + " is Completed, but " + machine + " never ran");
+      }
+      if (isListed(group.get(), machine, failover) && outcomes(failover, machine).size() != 1) {
+        found.accept(
+            "EveryVmHasAnOutcome",
+            "%s has the outcomes %s for %s".formatted(change.key(), outcomes(failover, machine), machine));
       }
     }
   }
@@ -169,16 +163,31 @@ final class ProgressRules {
         && isNamed(failover, machine);
   }
 
-  /** A VM without a fencing token at the target may stay off, but only if the status reports it. */
-  private boolean isNamedAsUnmarked(Stored failover, Machine machine, String site) {
-    return truth.users().hasUnmarked(machine)
-        && isNamed(failover, machine)
-        && world
-            .at(site)
-            .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-            .filter(vm -> vm.annotation(ApiGroups.CLAIM).isEmpty())
-            .isPresent();
+  /** A VM that has not joined stays where it is, and the result must say so. */
+  private boolean isNamedAsUnjoined(Stored failover, Group group, Machine machine) {
+    return truth.mayNotHaveJoined(group, machine)
+        && !truth.hasJoined(group, machine)
+        && outcomes(failover, machine).equals(List.of("LeftBehind"));
   }
+
+  /** A Failover cannot know of a VM that was listed while its result was on its way. */
+  private boolean isListed(Group group, Machine machine, Stored failover) {
+    long inFlight = (world.mayDelayFacts() ? 90 : 1) * EventQueue.SECOND;
+    return truth.isMember(group, machine)
+        && !(outcomes(failover, machine).isEmpty()
+            && truth.users().hasUnlisted(machine)
+            && truth.users().hasChangedSince(machine, time.getAsLong() - inFlight));
+  }
+
+  private static List<String> outcomes(Stored failover, Machine machine) {
+    return failover
+        .at("status", "virtualMachines")
+        .valueStream()
+        .filter(vm -> vm.path("name").asText().equals(machine.name()))
+        .map(vm -> vm.path("state").asText())
+        .toList();
+  }
+
 
   /**
    * Whether the VM existed there when the failover began. If a user has since deleted or recreated

@@ -57,6 +57,11 @@ record RecoveryObstacles(
     if (!truth.isDefined(group)) {
       return Optional.of("its group was deleted");
     }
+    if (truth.users().hasUnlisted(machine)
+        && !truth.hasJoined(group, machine)
+        && !truth.listed(target, group.namespace(), machine.name())) {
+      return Optional.of("it was not protected when its site was lost");
+    }
     if (truth.hasNoValidSpec(group)) {
       return Optional.of("no valid spec of its group was ever synced");
     }

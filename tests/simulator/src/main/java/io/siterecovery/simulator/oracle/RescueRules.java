@@ -250,13 +250,10 @@ public final class RescueRules {
   }
 
   private void refused(Group group, Machine machine, Stored failover) {
-    boolean isAlreadyThere =
-        failover.text("status", "operation", "refusalReason").equals("AlreadyThere");
+    
     found.unless(
         survivorsCutOff(machine, failover.text("status", "message"))
-            .or(() ->
-                truth.excuses().addedAfterFencing(machine, target).filter(_ -> isAlreadyThere))
-            .or(() -> truth.excuses().lostItsActiveSite(group)),
+            ,
         "NoNeedlessRefusal",
         "%s could run on %s, but %s failed: %s"
             .formatted(machine, target, failover.key().name(), failover.text("status", "message")));
@@ -293,9 +290,8 @@ public final class RescueRules {
     long since = able.computeIfAbsent(machine, _ -> time.getAsLong());
     if (time.getAsLong() - since > SOON) {
       found.unless(
-          whyNotStarted(machine)
-              .or(() -> survivorsCutOff(machine, lastStatusMessage(group)))
-              .or(() -> truth.excuses().lostItsActiveSite(group))
+          survivorsCutOff(machine, lastStatusMessage(group))
+              
               .or(() ->
                   truth
                       .excuses()
@@ -324,8 +320,7 @@ public final class RescueRules {
       started.add(machine);
     }
     if (ableSince < since && time.getAsLong() - since > AT_ONCE && !started.contains(machine)) {
-      found.unless(
-          whyNotStarted(machine),
+      found.accept(
           "VmsStartPromptly",
           "%s was transferred to %s %d s ago, but %s has not been started"
               .formatted(
@@ -341,12 +336,7 @@ public final class RescueRules {
         .or(() -> excuses.outdatedSurvivorCutOff(machine, target, message).filter(_ -> !wasCalm));
   }
 
-  private Optional<Excuse> whyNotStarted(Machine machine) {
-    Excuses excuses = truth.excuses();
-    return excuses
-        .tokenMissing(machine, target)
-        .or(() -> excuses.addedAfterFencing(machine, target));
-  }
+
 
   private RecoveryObstacles obstacles() {
     return new RecoveryObstacles(world, truth, target, edits, began, wasCalm);

@@ -66,6 +66,19 @@ public final class StoredState {
     return ownership(group).filter(o -> o.notRecovered().contains(vm)).isPresent();
   }
 
+  /** Whether the GroupOwnership has the VM as a member. Rules check the cause if it does not. */
+  boolean hasJoined(Group group, Machine machine) {
+    return ownership(group).filter(o -> o.hasMember(machine.name())).isPresent();
+  }
+
+  /** Whether a user has done something that can keep a listed VM from joining its group. */
+  boolean mayNotHaveJoined(Group group, Machine machine) {
+    return users.hasUnlisted(machine)
+        || group.machines().stream()
+            .anyMatch(m -> users.hasStarted(m, World.EAST) || users.hasStarted(m, World.WEST))
+        || users.hasUnmarked(machine);
+  }
+
   boolean unclaimed(Group group) {
     return ownership(group).map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
   }

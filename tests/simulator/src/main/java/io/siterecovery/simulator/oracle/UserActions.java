@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +33,11 @@ final class UserActions {
   private final Set<Machine> withoutPvc = new HashSet<>();
   private final Map<Machine, Long> changedAt = new HashMap<>();
   private final Map<Group, Set<String>> editedOn = new HashMap<>();
-  private final Set<Machine> unlistedNow = new HashSet<>();
-  private final Set<Machine> unlistedAtFailover = new HashSet<>();
+
+
   private final Set<String> cancelled = new HashSet<>();
   private final Set<AtSite> started = new HashSet<>();
-  private final Set<AtSite> addedWhileOff = new HashSet<>();
+
   private final Map<AtSite, Integer> switches = new HashMap<>();
   private final Set<Group> stopped = new HashSet<>();
   private final Set<Group> reset = new HashSet<>();
@@ -82,15 +81,9 @@ final class UserActions {
     return unmarked.contains(machine);
   }
 
-  /** Whether a user had the VM out of its group at the last fencing or transfer. */
-  boolean wasUnlistedAtFailover(Machine machine) {
-    return unlistedAtFailover.contains(machine);
-  }
 
-  /** Whether a user listed the VM again while this site was off and no longer guarded it. */
-  boolean hasAddedWhileOff(Machine machine, String site) {
-    return addedWhileOff.contains(new AtSite(machine, site));
-  }
+
+
 
   boolean hasStarted(Machine machine, String site) {
     return started.contains(new AtSite(machine, site));
@@ -105,16 +98,7 @@ final class UserActions {
     return cancelled.contains(failover.uid());
   }
 
-  /** The group begins to leave its site, or arrives at one. */
-  void failsOver(Group group, boolean begins) {
-    if (begins) {
-      group.machines().forEach(unlistedAtFailover::remove);
-      // This failover can stop the VM at a site that is back.
-      addedWhileOff.removeIf(
-          vm -> group.machines().contains(vm.machine()) && !world.at(vm.site()).isOff());
-    }
-    group.machines().stream().filter(unlistedNow::contains).forEach(unlistedAtFailover::add);
-  }
+
 
   boolean hasDeletedPvcOf(Machine machine) {
     return withoutPvc.contains(machine);
@@ -198,30 +182,16 @@ final class UserActions {
     }
     for (Machine machine : group.machines()) {
       boolean listed = StoredState.lists(after, machine);
-      if (listed) {
-        if (unlistedNow.remove(machine)) {
-          Stream.of(World.EAST, World.WEST)
-              .filter(site -> world.at(site).isOff() && !isGuarded(group, machine, site))
-              .forEach(site -> addedWhileOff.add(new AtSite(machine, site)));
-        }
-      } else {
-        unlisted.add(machine);
-        unlistedNow.add(machine);
-      }
+      if (!listed) {
+ unlisted.add(machine);
+ }
       if (before == null || listed != StoredState.lists(before, machine)) {
         changedAt.put(machine, now.getAsLong());
       }
     }
   }
 
-  private boolean isGuarded(Group group, Machine machine, String site) {
-    return world
-        .at(site)
-        .admission()
-        .startGuard(group.deployment(), group.namespace())
-        .filter(guard -> guard.covers(Set.of(machine.name())))
-        .isPresent();
-  }
+
 
   private void changed(Machine machine, Change change) {
     Stored before = change.before();

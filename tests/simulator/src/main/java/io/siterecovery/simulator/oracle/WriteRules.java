@@ -15,10 +15,8 @@ import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,9 +47,9 @@ final class WriteRules {
   private final Map<Group, Set<String>> disturbed = new HashMap<>();
   private final Set<String> unpreventable = new HashSet<>();
 
-  private final List<Deletion> deletions = new ArrayList<>();
 
-  private record Deletion(Group group, Ownership ownership, long micros) {}
+
+
 
   WriteRules(World world, StoredState truth, LongSupplier now, Violations found) {
     this.world = world;
@@ -112,7 +110,7 @@ final class WriteRules {
     if (!change.author().ours()) {
       return;
     }
-    fencingTokens(group.get(), change);
+    fencingTokens(change);
     if (runs && !ran) {
       unpreventable.remove(site + "/" + change.key());
     }
@@ -133,10 +131,9 @@ final class WriteRules {
 
   /**
    * TokensNeverRegress: a write with an older fencing token never reaches an object that has a
-   * newer one. The exception is when users have deleted both the GroupOwnership and every copy of
-   * the newest token. A stopped copy of a VM is then harmless, and the next instance removes it.
+   * newer one.
    */
-  private void fencingTokens(Group group, Change change) {
+  private void fencingTokens(Change change) {
     Stored now = change.now();
     Optional<FencingToken> written =
         now == null ? Optional.empty() : FencingToken.parse(now.annotation(ApiGroups.CLAIM));
@@ -148,8 +145,7 @@ final class WriteRules {
     if (before != null
         && !(change.before() == null && now != null && halted(now))
         && before.isHigherThan(written.get())
-        && !(deletions.stream().anyMatch(d -> d.group().equals(group))
-            && isForgotten(group, change, before))) {
+        ) {
       found.accept(
           "TokensNeverRegress",
           change.author().who()
@@ -166,16 +162,7 @@ final class WriteRules {
     }
   }
 
-  /** Whether this VM was the last one in the group to carry this fencing token. */
-  private boolean isForgotten(Group group, Change change, FencingToken token) {
-    Stream<Stored> marked =
-        group.machines().stream()
-            .flatMap(
-                m -> world.servers().flatMap(s -> s.get(VM, m.namespace(), m.name()).stream()));
-    return Stream.concat(marked, Stream.ofNullable(change.before()))
-        .flatMap(vm -> FencingToken.parse(vm.annotation(ApiGroups.CLAIM)).stream())
-        .allMatch(token::isHigherThan);
-  }
+
 
   /** VMs are started only at the active site, or at a source that fencing has not reached yet. */
   private void started(String site, Group group, Optional<Ownership> ownership, Change change) {
@@ -189,8 +176,7 @@ final class WriteRules {
               case Owner.Unclaimed() -> false;
             };
     if (ownership.filter(allows).isEmpty()) {
-      found.unless(
-          ownershipDeleted(group, allows),
+      found.accept(
           "SingleWriter",
           change.author().who()
               + " started "
@@ -204,29 +190,9 @@ final class WriteRules {
     }
   }
 
-  /** The write was right under a GroupOwnership that a user deleted while it was under way. */
-  private Optional<Excuse> ownershipDeleted(Group group, Predicate<Ownership> allows) {
-    return deletions.stream()
-        .filter(d -> d.group().equals(group) && now.getAsLong() - d.micros() < STALE)
-        .filter(d -> allows.test(d.ownership()))
-        .findFirst()
-        .map(_ -> Excuse.OWNERSHIP_DELETED);
-  }
 
-  /**
-   * A failover had set the source to stopped, and lost its GroupOwnership before it could undo
-   * that.
-   */
-  private Optional<Excuse> deletedWhileLeaving(Group group, String site, FencingToken token) {
-    return Excuses.when(
-        deletions.stream()
-            .filter(d -> d.group().equals(group))
-            .map(Deletion::ownership)
-            .filter(o -> o.epoch() + 1 == token.epoch())
-            .anyMatch(
-                o -> o.owner() instanceof Owner.Moving(var from, _) && from.name().equals(site)),
-        Excuse.OWNERSHIP_DELETED);
-  }
+
+
 
   private static FencingToken tokenOf(Change change) {
     Stored now = change.now();
@@ -254,15 +220,7 @@ final class WriteRules {
             && heldUnder(group, tokenOf(change), site);
     boolean unclaimed = ownership.map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
     if (unclaimed || (heldHere && !desiredState)) {
-      found.unless(
-          ownershipDeleted(
-                  group,
-                  o ->
-                      o.epoch() == tokenOf(change).epoch()
-                          && !(o.owner() instanceof Owner.Unclaimed)
-                          && (desiredState || !o.owner().isAt(new ClusterId(site))))
-              .or(() -> deletedWhileLeaving(group, site, tokenOf(change))),
-          "FencingComesFirst",
+      found.accept("FencingComesFirst",
           change.author().who()
               + " stopped "
               + change.key()
@@ -340,11 +298,7 @@ final class WriteRules {
             && under.filter(c -> c.epoch() < epoch(group.get())).isPresent();
     boolean open = truth.heldAt(group.get(), site) && !truth.isLeftBehind(group.get(), vm);
     if (!open && !closing && !leftAndAlone(site, group.get(), change.key().namespace(), vm)) {
-      found.unless(
-          ownershipDeleted(
-              group.get(),
-              o -> o.owner().isAt(new ClusterId(site)) && !o.notRecovered().contains(vm)),
-          "SingleWriter",
+      found.accept("SingleWriter",
           change.author().who()
               + " unfenced "
               + vm
@@ -397,13 +351,7 @@ final class WriteRules {
   /** Fencing the source cancels the effect of earlier user actions. */
   private void closed(Change change) {
     Stored now = change.now();
-    Stored before = change.before();
-    if (now == null && before != null && change.author().human()) {
-      truth
-          .groupOwned(change.key().namespace(), change.key().name())
-          .ifPresent(group ->
-              deletions.add(new Deletion(group, StoredState.read(before), this.now.getAsLong())));
-    }
+    
     if (now != null) {
       Ownership is = StoredState.read(now);
       truth

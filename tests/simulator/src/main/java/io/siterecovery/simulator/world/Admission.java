@@ -1,4 +1,7 @@
 package io.siterecovery.simulator.world;
+import java.util.List;
+import io.siterecovery.model.FencePolicy;
+import io.siterecovery.model.FenceEntries;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.common.ParameterCache;
@@ -62,18 +65,38 @@ public final class Admission {
     ResourceKind kind = key.kind();
     if (kind.equals(ResourceKind.VIRTUAL_MACHINE) && now != null) {
       boolean unchanged = before != null && before.path("spec").equals(now.path("spec"));
-      if (!unchanged && !halted(now) && fenced(key.namespace(), key.name())) {
+      List<String> claims = now.at("/spec/template/spec/volumes").findValuesAsText("claimName");
+      if (!unchanged && !halted(now) && (fenced(key.namespace(), key.name()) || deniesPod(key.namespace(), claims))) {
         throw refused("VM", key);
       }
-    } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE) && before == null) {
-      if (fenced(key.namespace(), key.name())) {
+    } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE) && before == null && now != null) {
+      if (fenced(key.namespace(), key.name()) || deniesPod(key.namespace(), now.at("/spec/volumes").findValuesAsText("claimName"))) {
         throw refused("VMI", key);
       }
     } else if (kind.equals(ResourceKind.CONFIG_MAP) && key.name().equals(ApiGroups.FENCE)) {
       guard(author, key.namespace());
     } else if (kind.equals(ResourceKind.GROUP_OWNERSHIP) && before != null && now != null) {
       ownership(before.path("spec"), now.path("spec"));
+    } else if (kind.equals(ResourceKind.GROUP_OWNERSHIP)
+        && before != null
+        && !before.at("/spec/holder").has("unclaimed")
+        && !author.equals(Author.RESTORE)) {
+      throw new KubernetesFailure(Reason.FORBIDDEN, 403, "the GroupOwnership names a site");
     }
+  }
+
+  /** Denies the dry run with which the control plane tests the fence. */
+  public void checkProbe(ObjectKey key, JsonNode probe) {
+    if (key.name().equals(FencePolicy.PROBE)
+        && probe.path("data").propertyStream().allMatch(entry -> fenced(key.namespace(), entry.getKey()))
+        && policy(FENCE, key.namespace()).isPresent()) {
+      throw refused("probe", key);
+    }
+  }
+
+  /** Whether the fence denies the creation of a pod or a VMI with these PVCs. */
+  public boolean deniesPod(String namespace, List<String> claims) {
+    return claims.stream().anyMatch(claim -> fenced(namespace, FenceEntries.ofClaim(claim)));
   }
 
   /** The model's cache of parameters never stops, so it has the stored version. */
@@ -108,18 +131,27 @@ public final class Admission {
 
   /** Whether a start guard denies binding the VM's pod to the node, and booting its guest. */
   public boolean deniesStart(Machine vm, String target) {
+    return guards(vm.namespace(), vm.name(), target);
+  }
+
+  /** Whether a start guard denies the creation of another pod with this PVC. */
+  public boolean holdsClaim(String namespace, String claim) {
+    return guards(namespace, FenceEntries.ofClaim(claim), "");
+  }
+
+  private boolean guards(String namespace, String entry, String target) {
     return server
         .list(ResourceKind.ADMISSION_POLICY, "")
         .filter(policy -> policy.key().name().startsWith(START_GUARD))
-        .filter(policy -> about(policy, vm.namespace()) && bound(policy))
+        .filter(policy -> about(policy, namespace) && bound(policy))
         .map(policy -> policy.key().name().substring(START_GUARD.length()))
-        .flatMap(deployment -> startGuard(deployment, vm.namespace()).stream())
-        .filter(guard -> guard.covers(Set.of(vm.name())))
+        .flatMap(deployment -> startGuard(deployment, namespace).stream())
+        .filter(guard -> guard.covers(Set.of(entry)))
         .anyMatch(guard ->
             server
                 .list(ResourceKind.NODE, "")
-                .filter(n -> !onlyTargetNode || n.key().name().equals(target))
-                .anyMatch(node -> !isReleased(node, guard, vm.name())));
+                .filter(n -> !onlyTargetNode || target.isEmpty() || n.key().name().equals(target))
+                .anyMatch(node -> !isReleased(node, guard, entry)));
   }
 
   private static boolean isReleased(Stored node, StartGuard guard, String vm) {

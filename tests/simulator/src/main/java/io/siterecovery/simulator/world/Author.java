@@ -14,6 +14,9 @@ public record Author(String user, String who, String deployment, boolean ours, b
   public static final Author KUBEVIRT = new Author("kubevirt", "kubevirt", "", false, false);
   public static final Author SYSTEM = new Author("system", "kubernetes", "", false, false);
 
+  /** An administrator who restores etcd, which no admission policy sees. */
+  public static final Author RESTORE = ofUser("restore");
+
   public static Author ofUser(String who) {
     return new Author("user:" + who, who, "", false, true);
   }

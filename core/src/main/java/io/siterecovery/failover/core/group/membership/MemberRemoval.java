@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.group.membership;
+import io.siterecovery.failover.core.ownership.Ownership;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
@@ -25,14 +26,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Cleans up after VMs that carry a group's fencing token but are no longer members, because they
- * were removed or the group was deleted.
+ * Cleans up after VMs that a group has recorded or marked and no longer lists, because they were
+ * removed or the group was deleted.
  *
  * <p>Safety: nothing is deleted at the active site. At the standby site, only copies that Site
  * Recovery created and that cannot be writing are deleted. A VM that was not recovered keeps its
  * copies, because that site has its latest data. A VM that is not a copy is kept and stays fenced,
  * since it could otherwise start while its namesake runs at the active site. If the standby site
- * was down during the VM's failover, the VM is fenced and halted there first.
+ * was down during the VM's failover, the VM is fenced and halted there first. Its PVCs stay fenced
+ * for as long as they lead to a disk of both sites.
  *
  * <p>A copy whose original is gone is the last one, and is never deleted. Nothing shows whether the
  * original was retired or lost, for example with its namespace. The copy stays halted, and is
@@ -76,7 +78,7 @@ public final class MemberRemoval {
 
   /**
    * @param deletedAt when the ProtectionGroup was deleted; empty while it exists
-   * @param removedVms non-members that carry the group's fencing token
+   * @param removedVms unlisted VMs that the group has recorded, or that carry its fencing token
    * @param fencedAndGone non-members that no longer exist at the standby site but are still in its
    *     fence
    * @param deploymentRemoved whether the deployment is also being removed, so the failover history
@@ -138,7 +140,7 @@ public final class MemberRemoval {
       }
     }
 
-    record Unfence(ClusterId at, FenceFact observed, Set<String> vms) implements Step {}
+    record Unfence(ClusterId at, FenceFact observed, Set<String> entries) implements Step {}
 
     /**
      * Unfence VMs that exist at no more than one site. The API server of {@code goneFrom} is
@@ -150,10 +152,10 @@ public final class MemberRemoval {
         implements Step {}
 
     /**
-     * Remove VMs from the {@code notRecovered} of the GroupOwnership. They belong to no group then,
+     * Remove VMs from the GroupOwnership. They belong to no group then,
      * and may join one like any other VM.
      */
-    record ForgetLeftBehind(ObservedOwnership observed, Set<String> vms) implements Step {}
+    record Forget(ObservedOwnership observed, Set<String> vms) implements Step {}
 
     /** Remove everything but the history from the GroupOwnership. */
     record RetireOwnership(ObservedOwnership observed) implements Step {}
@@ -202,10 +204,8 @@ public final class MemberRemoval {
           .findFirst()
           .ifPresent(other -> releaseAll(observed, activeSite, other, steps));
     }
-    if (steps.isEmpty()
-        && observed.deletedAt().isEmpty()
-        && !observed.removedNotRecovered().isEmpty()) {
-      steps.add(new Step.ForgetLeftBehind(ownership, observed.removedNotRecovered()));
+    if (steps.isEmpty() && !observed.removedNotRecovered().isEmpty()) {
+      steps.add(new Step.Forget(ownership, observed.removedNotRecovered()));
     }
     boolean over =
         steps.isEmpty()
@@ -221,12 +221,13 @@ public final class MemberRemoval {
   }
 
   private static Optional<Step> end(ObservedOwnership observed, boolean forGood) {
-    if (forGood || observed.ownership().history().isEmpty()) {
-      return Optional.of(new Step.ForgetOwnership(observed));
+    // An admission policy refuses to delete a GroupOwnership that names a site.
+    if (observed.ownership().owner().home().isPresent()) {
+      return Optional.of(new Step.RetireOwnership(observed));
     }
-    return observed.ownership().isRetired()
-        ? Optional.empty()
-        : Optional.of(new Step.RetireOwnership(observed));
+    return forGood || observed.ownership().history().isEmpty()
+        ? Optional.of(new Step.ForgetOwnership(observed))
+        : Optional.empty();
   }
 
   private static void releaseAll(
@@ -236,6 +237,8 @@ public final class MemberRemoval {
       steps.add(new Step.Hold(other.cluster(), holds));
       return;
     }
+    ObservedOwnership ownership = observed.group().ownership().orElseThrow();
+    Set<String> released = new TreeSet<>();
     for (RemovedVm leaver : observed.removedVms()) {
       Optional<VirtualMachineFact> there = ours(leaver.atStandby(), observed);
       Optional<VirtualMachineFact> here = ours(leaver.atActive(), observed);
@@ -245,11 +248,17 @@ public final class MemberRemoval {
           && !staysAt(other, leaver)
           && !isLastCopy(observed.group().group(), leaver)) {
         remove(leaver, there.get(), observed.group().group(), other.cluster(), steps);
+      } else if (ownership.ownership().hasMember(leaver.name())) {
+        // Another group may take the VM as soon as its token is gone.
+        released.add(leaver.name());
       } else if (here.isPresent()) {
         steps.add(new Step.RemoveToken(activeSite, leaver.name(), here.get(), leaver.retained()));
       } else if (there.isPresent() && !isOriginalEnding(leaver)) {
         steps.add(release(leaver, there.get(), other, activeSite));
       }
+    }
+    if (!released.isEmpty()) {
+      steps.add(new Step.Forget(ownership, released));
     }
     Optional<FenceFact> fence = observed.group().site(activeSite).flatMap(Site::fence);
     if (fence.isPresent() && !observed.fencedNotRecovered().isEmpty()) {
@@ -265,58 +274,40 @@ public final class MemberRemoval {
 
   /**
    * Fences and halts VMs that a failover could not reach because their site was down. GroupPolicy
-   * does this for members when the site returns, but not for VMs removed in the meantime.
+   * does this for members when the site returns, but not for VMs removed in the meantime. A VM that
+   * was removed before the failover is not recorded, and may keep running where it is.
    */
   private static List<GroupEffect> fenceAndHalt(Observed observed, Site other) {
+    Ownership ownership = observed.group().ownership().orElseThrow().ownership();
+    FencingToken token = fencingToken(observed);
     List<GroupEffect> effects = new ArrayList<>();
     Set<String> unfenced = new TreeSet<>();
     for (RemovedVm leaver : observed.removedVms()) {
-      Optional<FencingToken> older = tokenBeforeFailover(leaver, observed);
-      if (older.isEmpty()) {
+      Member copy = leaver.atStandby();
+      // The first record lacks a VM that had left by then, but its token shows that it was transferred.
+      boolean isOwned =
+          ownership.hasMember(leaver.name())
+              || leaver.atActive().fencingToken().filter(own -> own.epoch() == token.epoch() && !other.fences(copy.name())).isPresent();
+      if (!isOwned || ownership.notRecovered().contains(leaver.name())
+          || copy.takenBy().isPresent()) {
         continue;
       }
-      if (other.fencedBy(leaver.name()).isEmpty()) {
-        unfenced.add(leaver.name());
-      }
-      VirtualMachineFact vm = leaver.atStandby().vm().orElseThrow();
-      if (!vm.halted()) {
-        // Keep the old token, so that the next reconcile still detects the failover.
-        effects.add(
-            new GroupEffect.PatchVm(
-                other.cluster(), leaver.name(), vm, older.get(), GroupEffect.Power.STOP));
-      }
+      copy.diskEntries().stream().filter(entry -> !other.fences(entry)).forEach(unfenced::add);
+      copy.vm().filter(_ -> !other.fences(copy.name())).ifPresent(_ -> unfenced.add(copy.name()));
+      copy.vm()
+          .filter(vm -> !vm.halted() && leaver.atActive().vm().isPresent())
+          .ifPresent(vm ->
+              effects.add(
+                  new GroupEffect.PatchVm(other.cluster(), copy.name(), vm, token, GroupEffect.Power.STOP)));
     }
     if (!unfenced.isEmpty()) {
-      effects.add(
-          new GroupEffect.Fence(other.cluster(), other.fence(), unfenced, fencingToken(observed)));
+      effects.add(new GroupEffect.Fence(other.cluster(), other.fence(), unfenced, token));
     }
     return effects;
   }
 
-  /**
-   * The token at the standby site, if the VM was failed over to the active site. A VM removed
-   * before the failover has no newer token there, and may keep running where it is.
-   */
-  private static Optional<FencingToken> tokenBeforeFailover(RemovedVm leaver, Observed observed) {
-    FencingToken ours = fencingToken(observed);
-    long epoch =
-        leaver
-            .atActive()
-            .fencingToken()
-            .filter(ours::sameGroup)
-            .map(FencingToken::epoch)
-            .orElse(0L);
-    if (leaver.atStandby().vm().isEmpty()
-        || observed.removedNotRecovered().contains(leaver.name())) {
-      return Optional.empty();
-    }
-    // The site may have been lost before the VM got a token. It counts as one of the last
-    // epoch.
-    FencingToken assumed =
-        new FencingToken(ours.deployment(), ours.group(), ours.epoch() - 1, ours.term());
-    return Optional.of(leaver.atStandby().fencingToken().orElse(assumed))
-        .filter(there -> ours.sameGroup(there) && there.epoch() > 0 && there.epoch() < epoch);
-  }
+
+
 
   /**
    * Releases a VM that was not recovered. It may be started again at its original site, and stays
@@ -328,14 +319,16 @@ public final class MemberRemoval {
       ClusterId activeSite,
       Optional<VirtualMachineFact> here,
       Site other) {
-    return here.<Step>map(vm -> new Step.RemoveToken(activeSite, leaver.name(), vm))
-        .or(() ->
-            there.map(vm ->
-                other.fencedBy(leaver.name()).isPresent()
-                    ? new Step.Unfence(
-                        other.cluster(), other.fence().orElseThrow(), Set.of(leaver.name()))
-                    : new Step.RemoveToken(other.cluster(), leaver.name(), vm)));
+    Set<String> fenced = leaver.atStandby().fenceEntries();
+    fenced.removeIf(entry -> !other.fences(entry) || leaver.atStandby().takenBy().isPresent());
+    if (here.isPresent()) {
+      return Optional.of(new Step.RemoveToken(activeSite, leaver.name(), here.get()));
+    }
+    return fenced.isEmpty()
+        ? there.map(vm -> new Step.RemoveToken(other.cluster(), leaver.name(), vm))
+        : Optional.of(new Step.Unfence(other.cluster(), other.fence().orElseThrow(), fenced));
   }
+
 
   /**
    * Releases a VM at the standby site. It is unfenced only if nothing of it remains at the active

@@ -10,8 +10,7 @@ import java.util.stream.Stream;
  * @param refusesFailovers why planned failovers are rejected
  * @param refusesProtection why a group without an active site is not protected
  * @param excess VMs that were added to a protected group beyond the limit
- * @param pending VMs that were added to it, and that it would stop or that are still being
- *     provisioned
+ * @param pending VMs that it lists, and that cannot join it now
  * @param unjoined the state of the VMs that have not joined the group; empty if there are none
  * @param protocol the DRBD protocol that the deployment expects
  * @param usesDrbdOperator whether its disks are to be replicated by the DRBD Operator, and not by

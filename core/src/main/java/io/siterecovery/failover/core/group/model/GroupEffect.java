@@ -141,13 +141,13 @@ public sealed interface GroupEffect {
       ClusterId cluster, String name, VirtualMachineFact observed, Map<String, String> restored)
       implements GroupEffect {}
 
-  /** Adds VMs to the fence of a cluster, so that they cannot be started there. */
+  /** Adds VMs and PVCs to the fence of a cluster, so that nothing starts or opens them there. */
   record Fence(
-      ClusterId cluster, Optional<FenceFact> observed, Set<String> vms, FencingToken fencingToken)
+      ClusterId cluster, Optional<FenceFact> observed, Set<String> entries, FencingToken fencingToken)
       implements GroupEffect {}
 
-  /** Removes VMs from the fence at the active site. */
-  record Unfence(ClusterId cluster, FenceFact observed, Set<String> vms) implements GroupEffect {}
+  /** Removes VMs and PVCs from the fence at the active site. */
+ record Unfence(ClusterId cluster, FenceFact observed, Set<String> entries) implements GroupEffect {}
 
   /**
    * Creates the group's object on a cluster.

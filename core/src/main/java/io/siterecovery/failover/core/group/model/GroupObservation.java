@@ -156,7 +156,7 @@ public record GroupObservation(
    * The observed state of one site.
    *
    * @param complete whether all objects of the site were listed since the watchers started
-   * @param fenceEnforced whether an admission policy refuses to start the VMs in the fence; empty
+   * @param fenceEnforced whether an admission policy enforces the fence; empty
    *     if that is not known
    * @param heldVms VMs of the namespace that the start guard keeps from starting here
    * @param closedNodes nodes that have the start-up taint
@@ -240,8 +240,20 @@ public record GroupObservation(
       return copy.or(() -> invalidEdit.map(InvalidEdit::object));
     }
 
-    public Optional<FencingToken> fencedBy(String vm) {
-      return fence.map(f -> f.claims().get(vm)).flatMap(FencingToken::parse);
+    /**
+     * @param entry one of the {@link FenceEntries}, such as the name of a VM
+     */
+    public Optional<FencingToken> fencedBy(String entry) {
+      return fence.map(f -> f.claims().get(entry)).flatMap(FencingToken::parse);
+    }
+
+    public boolean fences(String entry) {
+      return fence.filter(f -> f.claims().containsKey(entry)).isPresent();
+    }
+
+    /** Whether the fence lists the VM and all of its disks. */
+    public boolean fencesAll(Member member) {
+      return fences(member.name()) && member.diskEntries().stream().allMatch(this::fences);
     }
 
     public boolean anyRunning() {
@@ -394,6 +406,13 @@ public record GroupObservation(
         : observed;
   }
 
+  /** Empty until the group has an active site. */
+  public Optional<Membership> membership() {
+    return ownership
+        .map(ObservedOwnership::ownership)
+        .flatMap(o -> Membership.of(sites, o, o.fencingToken(deployment, group)));
+  }
+
   /** The active site; empty if the group has no owner or is failing over. */
   public Optional<ClusterId> activeSite() {
     return ownership
@@ -407,7 +426,11 @@ public record GroupObservation(
    */
   public Set<String> notRecoveredAt(ClusterId site) {
     Set<String> left = ownership.map(o -> o.ownership().notRecoveredAt(site)).orElse(Set.of());
-    Set<String> joined = new MisplacedMembers(this).unverifiedAt(site);
+    Set<String> joined =
+        membership()
+            .filter(members -> members.active().cluster().equals(site))
+            .map(Membership::unverified)
+            .orElse(Set.of());
     return joined.isEmpty()
         ? left
         : Stream.concat(left.stream(), joined.stream()).collect(Collectors.toSet());
@@ -446,7 +469,7 @@ public record GroupObservation(
    * Finds a fencing token newer than the GroupOwnership. That means a newer instance manages the
    * group or the quorum cluster was restored from a backup, so this instance must change nothing. A
    * GroupOwnership without an owner cannot conflict, because the next owner is derived from the
-   * tokens.
+   * fences.
    */
   public Optional<String> frozenBy() {
     Ownership current = ownership.map(ObservedOwnership::ownership).orElse(null);
@@ -454,11 +477,13 @@ public record GroupObservation(
       return Optional.empty();
     }
     FencingToken ours = current.fencingToken(deployment, group);
+Predicate<FencingToken> isNewer = token -> token.sameGroup(ours) && token.isHigherThan(ours);
     for (Site site : sites) {
       for (Member member : site.members()) {
-        FencingToken token = member.fencingToken().orElse(null);
-        if (token != null && token.sameGroup(ours) && token.isHigherThan(ours)) {
-          return Optional.of(member.name() + " has fencing token " + token);
+        Optional<FencingToken> newer =
+            member.fencingToken().filter(isNewer).or(() -> site.fencedBy(member.name()).filter(isNewer));
+        if (newer.isPresent()) {
+          return Optional.of(member.name() + " has fencing token " + newer.get());
         }
       }
     }

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.group.model;
+import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
@@ -32,6 +33,8 @@ import java.util.stream.Stream;
  * @param localDiscs PersistentVolumeClaims of the VM's CDs, memory dumps and unprovisioned new
  *     disks that only this site has; {@code disks} does not contain them
  * @param unprovisioned the new disks among them
+ * @param diskEntries the {@link FenceEntries} of all PVCs at this site that lead to the VM's
+ *     replicated disks, or will once they are synced
  */
 public record Member(
     String name,
@@ -42,7 +45,7 @@ public record Member(
     Optional<String> takenBy,
     Optional<Demand> demand,
     Set<String> localDiscs,
-    List<Disk> unprovisioned) {
+    List<Disk> unprovisioned, Set<String> diskEntries) {
 
   public Member(
       String name,
@@ -53,7 +56,7 @@ public record Member(
       Optional<String> takenBy,
       Optional<Demand> demand,
       Set<String> localDiscs) {
-    this(name, vm, instance, launchers, disks, takenBy, demand, localDiscs, List.of());
+    this(name, vm, instance, launchers, disks, takenBy, demand, localDiscs, List.of(), Set.of());
   }
 
   public Member(
@@ -64,6 +67,18 @@ public record Member(
       List<Disk> disks,
       Optional<String> takenBy) {
     this(name, vm, instance, launchers, disks, takenBy, Optional.empty(), Set.of());
+  }
+
+  /** All entries that the fence has for the VM while this site does not own it. */
+  public Set<String> fenceEntries() {
+    Set<String> entries = new TreeSet<>(diskEntries);
+    entries.add(name);
+    return entries;
+  }
+
+  /** The PVCs among {@code diskEntries} that lead to DRBD devices. */
+  public Stream<String> fencedClaims() {
+    return diskEntries.stream().filter(FenceEntries::isClaim).map(FenceEntries::name);
   }
 
   /** UP if the VMI runs; DOWN if nothing is left of the VM that could write. */
@@ -127,9 +142,7 @@ public record Member(
     return instance.filter(i -> i.meta().deleting() || (halted() && !i.isFinal())).isPresent();
   }
 
-  boolean hasPendingStart() {
-    return vm.filter(VirtualMachineFact::hasPendingStart).isPresent();
-  }
+
 
   /** Nodes on which something is left of the VM that could write. */
   public Set<String> hosts() {
@@ -142,17 +155,11 @@ public record Member(
     return hosts;
   }
 
-  /**
-   * The effective power state. A halted VM no longer counts as running even if its VMI exists, and
-   * a VM with a pending start request does not count as stopped.
-   */
-  public Power effectivePower(GroupObservation.Site site) {
-    return switch (power()) {
-      case UP -> halted() ? Power.BETWEEN : Power.UP;
-      case DOWN -> PowerSwitch.mayStartByRequest(site, this) ? Power.BETWEEN : Power.DOWN;
-      case BETWEEN, UNKNOWN -> Power.BETWEEN;
-    };
+  /** The effective power state. A halted VM no longer counts as running even if its VMI exists. */
+  public Power effectivePower() {
+    return power() == Power.UP && halted() ? Power.BETWEEN : power();
   }
+
 
   /**
    * Whether the VM is running and ready. A halted VM is never ready.

@@ -6,7 +6,6 @@ import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.group.model.GroupEffect.Means;
 import io.siterecovery.failover.core.group.model.GroupEffect.Power;
-import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.definition.RunStrategy;
 import java.util.Objects;
@@ -16,10 +15,9 @@ import java.util.Objects;
  * afterwards.
  *
  * <p>Safety: a start is a write guarded by the VM's resourceVersion. KubeVirt's {@code start}
- * subresource has no such guard, so a delayed call could start a VM at a site that is no longer
- * active. It is therefore used only where an admission policy would reject that. Otherwise a {@code
- * Manual} VM, like any {@code RerunOnFailure} VM, is started with {@code Always}, and its strategy
- * is restored once it runs.
+ * subresource has no such guard, and only the fence keeps a delayed call from starting a VM
+ * at a site that is no longer active. It is used for {@code Manual} VMs. A {@code RerunOnFailure} VM
+ * is started with {@code Always}, and its strategy is restored once it runs.
  */
 public final class PowerSwitch {
 
@@ -67,13 +65,7 @@ public final class PowerSwitch {
             .isPresent();
   }
 
-  /**
-   * Whether KubeVirt can start the VM even if it is halted: a start request is pending, and no
-   * admission policy enforces the fence.
-   */
-  public static boolean mayStartByRequest(Site site, Member member) {
-    return member.hasPendingStart() && !site.fenceEnforced().orElse(false);
-  }
+
 
   /**
    * Whether only its pending start request shows that the VM should run. Without the request it
@@ -116,9 +108,10 @@ public final class PowerSwitch {
             .isPresent();
   }
 
-  public static Means toStart(VirtualMachineFact vm, Site site) {
-    return isManual(vm) && site.fenceEnforced().orElse(false) ? Means.START_REQUEST : Means.SPEC;
+  public static Means toStart(VirtualMachineFact vm) {
+    return isManual(vm) ? Means.START_REQUEST : Means.SPEC;
   }
+
 
   public static boolean isManual(VirtualMachineFact vm) {
     return RunStrategy.MANUAL.equals(own(vm));

@@ -1,4 +1,6 @@
 package io.siterecovery.failover.core.group.power;
+import java.util.HashSet;
+import java.util.function.ToLongFunction;
 
 import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -18,12 +20,13 @@ import java.util.stream.Collectors;
 
 /**
  * Selects the active site for a group that has none. Either the group is new, or its GroupOwnership
- * was deleted or restored from an old backup, in which case the fencing tokens on its VMs are more
- * recent.
+ * was lost with the quorum cluster's data.
  *
- * <p>VMs get a new epoch when their site is fenced and when they are started. The site with the
- * latest epoch was therefore the last that could write, and becomes active again. If VMs run only
- * at the other site, no site is selected, because only an operator can decide which data to keep.
+ * <p>Users recreate their VMs and edit their annotations, but they cannot edit the fences. So the
+ * fences decide which site was active: the one at which they leave VMs open, or the source if a
+ * failover has fenced both. If they do not settle it, only a site at which VMs are running can
+ * become active, which starts nothing that was not already writing. Any other case is for an
+ * operator, who can decide which data to keep.
  */
 public final class ActiveSiteSelection {
 
@@ -32,9 +35,9 @@ public final class ActiveSiteSelection {
     return latestEpoch(observed) > 0;
   }
 
-  /** The latest epoch in the fencing tokens of the group's VMs; 0 if there are none. */
+  /** The latest epoch in the fencing tokens of the group's VMs and fences; 0 if there are none. */
   public static long latestEpoch(GroupObservation observed) {
-    return observed.sites().stream().mapToLong(site -> latestEpoch(observed, site)).max().orElse(0);
+    return observed.sites().stream().mapToLong(site -> Math.max(tokenEpoch(observed, site), fenceEpoch(observed, site))).max().orElse(0);
   }
 
   /** The next active site; empty while a site is unreachable or the choice is ambiguous. */
@@ -46,10 +49,19 @@ public final class ActiveSiteSelection {
     List<Site> on = observed.sites().stream().filter(ActiveSiteSelection::isOn).toList();
     return lastActiveSite(observed)
         .or(() -> on.size() == 1 ? Optional.of(on.getFirst()) : successor(observed, on))
-        .filter(site -> site.anyRunning() || lastActiveSite(observed).isPresent())
-        .or(() -> on.isEmpty() ? ownedAndOff(observed) : Optional.empty())
+        .filter(site -> site.anyRunning() || byFences(observed).isPresent())
+        .or(() -> on.isEmpty() && !wasOwned(observed) ? ownedAndOff(observed) : Optional.empty())
         .map(Site::cluster);
   }
+
+  /** The VMs that a failover had left fenced at a site where the others could run. */
+  public static Set<String> notRecovered(GroupObservation observed, ClusterId active) {
+    Site site = observed.site(active).orElseThrow();
+    Set<String> fenced = new HashSet<>(defined(observed));
+    fenced.removeIf(vm -> fence(observed, site, vm) == 0);
+    return fenced.equals(defined(observed)) ? Set.of() : fenced;
+  }
+
 
   /**
    * The site that has run the VMs since the other one went down. The start guard holds the returned
@@ -103,17 +115,34 @@ public final class ActiveSiteSelection {
         .filter(site -> site.members().stream().anyMatch(m -> m.vm().isPresent()));
   }
 
-  /** A conflict that an operator must resolve before an active site can be selected. */
+  /** What an operator must resolve before an active site can be selected. */
   public static Optional<String> obstacle(GroupObservation observed) {
     return lastActiveSite(observed)
         .filter(last -> !last.anyRunning())
-        .flatMap(last ->
-            observed.sites().stream()
-                .filter(site -> !site.equals(last))
-                .filter(ActiveSiteSelection::isOn)
-                .findFirst()
-                .map(other -> describeConflict(observed, last, other.cluster())));
+        .flatMap(last -> obstacle(observed, last, other(observed, last)));
   }
+
+  private static Optional<String> obstacle(GroupObservation observed, Site last, Site other) {
+    if (isOn(other)) {
+      return Optional.of(
+          ("%1$s was the last active site, but VMs are running only on %2$s, so no VM is started or stopped."
+                  + " To keep %1$s active, stop the VMs on %2$s. To make %2$s active instead, %3$s")
+              .formatted(last.cluster(), other.cluster(), setActive(observed, other)));
+    }
+    return byFences(observed).isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            ("the fences do not show which site was active, and no VM is running. The VMs on %s have"
+                    + " the latest fencing token. If that site has the latest data, %s")
+                .formatted(last.cluster(), setActive(observed, last)));
+  }
+
+  /** The command that makes the site active which was so last, if one is known. */
+  public static Optional<String> toResume(GroupObservation observed) {
+    return lastActiveSite(observed).map(site -> setActive(observed, site));
+  }
+
+
 
   /**
    * Instructions for setting the active site manually while a site is unreachable. None is selected
@@ -137,77 +166,113 @@ public final class ActiveSiteSelection {
     return wasOwned(observed) && on.size() == 1 ? Optional.of(on.getFirst()) : Optional.empty();
   }
 
-  /**
-   * The ProtectionGroup at the new active site may be a {@code stopped} copy, so the patch also
-   * sets a pending desired state that keeps running VMs up. It includes the resourceVersion, so it
-   * fails if a failover has changed the GroupOwnership since.
-   */
   private static String manualInstructions(
       GroupObservation observed, ClusterId unreachable, Site last) {
-    long epoch =
-        Math.max(
-            latestEpoch(observed), observed.ownership().map(o -> o.ownership().epoch()).orElse(0L));
-    return "%s is unreachable, and %s was the last active site. %s run on the quorum cluster: %s"
+    return "%s is unreachable, and %s was the last active site. %s %s"
         .formatted(
             unreachable,
             last.cluster(),
             unreachable.equals(last.cluster())
                 ? "Before you request an emergency failover,"
                 : "If you are sure that " + unreachable + " is down,",
-            Commands.setActiveSite(
-                observed.group(),
-                observed.deployment(),
-                last.cluster(),
-                epoch + 1,
-                isOn(last),
-                observed.ownership().map(ObservedOwnership::resourceVersion)));
+            setActive(observed, last));
   }
 
-  private static String describeConflict(GroupObservation observed, Site last, ClusterId other) {
-    List<String> vms =
-        last.members().stream()
-            .filter(member -> member.vm().isPresent())
-            .map(Member::name)
-            .toList();
-    return ("%s was the last active site, but VMs are running only on %s, so no VM is started or stopped."
-            + " To keep %s active, stop the VMs on %s. To make %s active instead, run on %s: %s")
-        .formatted(
-            last.cluster(),
-            other,
-            last.cluster(),
-            other,
-            other,
-            last.cluster(),
-            Commands.removeFencingTokens(vms, observed.group().namespace()));
+  /**
+   * The ProtectionGroup at the new active site may be a {@code stopped} copy, so the patch also
+   * sets a pending desired state that keeps running VMs up. It includes the resourceVersion, so it
+   * fails if a failover has changed the GroupOwnership since.
+   */
+  private static String setActive(GroupObservation observed, Site site) {
+    long epoch =
+        Math.max(
+            latestEpoch(observed), observed.ownership().map(o -> o.ownership().epoch()).orElse(0L));
+    return Commands.runOnQuorumCluster(
+        Commands.setActiveSite(
+            observed.group(),
+            observed.deployment(),
+            site.cluster(),
+            epoch + 1,
+            isOn(site),
+            observed.ownership().map(ObservedOwnership::resourceVersion)));
   }
+
+
+
 
   private static boolean isOn(Site site) {
     return site.anyRunning() || site.anyConfiguredToRun();
+  }
+
+  /** The site that the fences show, or else the one that the tokens on the VMs suggest. */
+  private static Optional<Site> lastActiveSite(GroupObservation observed) {
+    return byFences(observed).or(() -> latestBy(observed, site -> tokenEpoch(observed, site)));
+  }
+
+  private static Optional<Site> byFences(GroupObservation observed) {
+    if (isOpenAtBothSites(observed)) {
+      return Optional.empty();
+    }
+    List<Site> open = openSites(observed);
+    if (open.isEmpty()) {
+      // A failover renews the entries of its source.
+      return latestBy(observed, site -> fenceEpoch(observed, site));
+    }
+    return open.size() == 1 ? Optional.of(open.getFirst()) : Optional.empty();
+  }
+
+  /** As after a failover that could not fence its source. */
+  private static boolean isOpenAtBothSites(GroupObservation observed) {
+    return observed.sites().stream()
+        .flatMap(site -> site.members().stream())
+        .filter(vm -> epoch(observed, vm.fencingToken()) > 0)
+        .anyMatch(vm -> observed.sites().stream().noneMatch(site -> site.fences(vm.name())));
+  }
+
+  /** The sites at which a VM is open that the group has fenced at the other site. */
+  private static List<Site> openSites(GroupObservation observed) {
+    return observed.sites().stream()
+        .filter(site ->
+            site.members().stream()
+                .map(Member::name)
+                .anyMatch(vm -> !site.fences(vm) && fence(observed, other(observed, site), vm) > 0))
+        .toList();
   }
 
   /**
    * The site with the latest epoch, if there is exactly one. Terms are not compared, because a
    * later instance may have written its token to a VM that it only keeps stopped.
    */
-  private static Optional<Site> lastActiveSite(GroupObservation observed) {
-    long latest = latestEpoch(observed);
-    List<Site> with =
-        observed.sites().stream()
-            .filter(site -> latest > 0 && latestEpoch(observed, site) == latest)
-            .toList();
-    return with.size() == 1 ? Optional.of(with.getFirst()) : Optional.empty();
+  private static Optional<Site> latestBy(GroupObservation observed, ToLongFunction<Site> epoch) {
+    Site first = observed.sites().getFirst();
+    Site last = observed.sites().getLast();
+    long lead = epoch.applyAsLong(first) - epoch.applyAsLong(last);
+    return lead == 0 ? Optional.empty() : Optional.of(lead > 0 ? first : last);
   }
 
-  private static long latestEpoch(GroupObservation observed, Site site) {
-    FencingToken ours = FencingToken.of(observed.deployment(), observed.group(), 0, 0);
-    return site.members().stream()
-        .map(Member::fencingToken)
-        .flatMap(Optional::stream)
-        .filter(ours::sameGroup)
-        .mapToLong(FencingToken::epoch)
-        .max()
-        .orElse(0);
+  private static Site other(GroupObservation observed, Site site) {
+    return observed.site(observed.otherThan(site.cluster())).orElseThrow();
   }
+
+
+  private static long tokenEpoch(GroupObservation observed, Site site) {
+    return site.members().stream().mapToLong(vm -> epoch(observed, vm.fencingToken())).max().orElse(0);
+  }
+
+  private static long fenceEpoch(GroupObservation observed, Site site) {
+    return site.members().stream().mapToLong(vm -> fence(observed, site, vm.name())).max().orElse(0);
+  }
+
+  /** The epoch with which the group has fenced a VM; 0 if it has not. */
+  private static long fence(GroupObservation observed, Site site, String vm) {
+    return epoch(observed, site.fencedBy(vm));
+  }
+
+  private static long epoch(GroupObservation observed, Optional<FencingToken> token) {
+    FencingToken ours = FencingToken.of(observed.deployment(), observed.group(), 0, 0);
+    return token.filter(ours::sameGroup).map(FencingToken::epoch).orElse(0L);
+  }
+
 
   private ActiveSiteSelection() {}
 }

@@ -2,8 +2,6 @@ package io.siterecovery.failover.core.group.power;
 
 import io.siterecovery.failover.core.group.model.GroupEffect.Means;
 import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.model.GroupEffect.Power;
-import io.siterecovery.failover.core.group.model.PowerSwitch;
 import java.util.Optional;
 
 /**
@@ -56,15 +54,7 @@ public record Fallback(Kind kind, String cause, String nextStep) {
       return Optional.of(
           new Fallback(Kind.SHUTDOWN, "the guest agent is not connected", CHECK_AGENT));
     }
-    if (patch.power() == Power.START
-        && patch.means() == Means.SPEC
-        && PowerSwitch.isManual(patch.observed())) {
-      return Optional.of(
-          new Fallback(
-              Kind.START_BY_SPEC,
-              "no admission policy enforces the fence on this cluster",
-              "See the Fenced condition of the ProtectionGroup"));
-    }
+    
     return Optional.empty();
   }
 

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.group.power;
+import io.siterecovery.failover.core.group.membership.UnprotectedMembers;
 
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.failover.Observation.Power;
@@ -8,7 +9,6 @@ import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.network.IncludedResources;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
@@ -29,34 +29,27 @@ public record Sides(GroupObservation observed) {
   /** The state of a site in the form that decisions about a Failover use. */
   public Side of(Site site) {
     WaitingVms waiting = PowerPolicy.waiting(observed, site);
-    MisplacedMembers misplaced = new MisplacedMembers(observed);
+    
     Map<String, Duration> timeouts = startTimeouts();
-    // A failover does not wait for a VM added after its ownership transfer; that VM needs a new
-    // Failover.
+    
     Set<String> left =
         observed
             .ownership()
             .map(o -> o.ownership().notRecoveredAt(site.cluster()))
             .orElse(Set.of());
-    List<String> unproven =
-        observed.ownership().flatMap(o -> o.ownership().lock()).stream()
-            .flatMap(_ -> misplaced.unverifiedAt(site.cluster()).stream())
-            .filter(vm -> !left.contains(vm))
-            .sorted()
-            .toList();
     IdleVms resting = new IdleVms(observed);
     NodeVerdicts nodes = observed.replication().verdicts(observed.now());
     return new Side(
         site.known(),
         site.members().stream()
-            .filter(m -> !left.contains(m.name()) && !unproven.contains(m.name()))
+            .filter(m -> !left.contains(m.name()) )
             .map(m ->
                 new Vm(
                     m.name(),
                     m.vm().isPresent(),
-                    misplaced.includes(site, m) ? Power.DOWN : power(site, m, nodes),
+power(m, nodes),
                     m.fencingToken(),
-                    site.fencedBy(m.name()),
+                    site.fencedBy(m.name()).filter(_ -> site.fencesAll(m)),
                     waiting.shown(m.name()),
                     Optional.ofNullable(timeouts.get(m.name())),
                     new Remains(m.hosts(), m.halted(), m.problem(), down(m, nodes)),
@@ -65,15 +58,14 @@ public record Sides(GroupObservation observed) {
             .toList(),
         desiredPower(site),
         false,
-        unproven,
         site.closedNodes(),
         missingPolicies(site.cluster()),
-        observed.restrictions().pending().outside(site.cluster()));
+        UnprotectedMembers.of(observed, site, true));
   }
 
   /** KubeVirt shows a guest as running for minutes after its node has died. */
-  private static Power power(Site site, Member member, NodeVerdicts nodes) {
-    Power power = member.effectivePower(site);
+  private static Power power(Member member, NodeVerdicts nodes) {
+ Power power = member.effectivePower();
     boolean isOnDownNode =
         member
             .instance()

@@ -1,8 +1,9 @@
 package io.siterecovery.failover.core.group.power;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.group.model.GroupEffect;
@@ -16,7 +17,6 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.Owner;
@@ -52,12 +52,12 @@ final class SiteActions {
   }
 
   private final GroupObservation observed;
-  private final MisplacedMembers misplaced;
+  
   private final IdleVms idle;
 
   SiteActions(GroupObservation observed) {
     this.observed = observed;
-    this.misplaced = new MisplacedMembers(observed);
+    
     this.idle = new IdleVms(observed);
   }
 
@@ -65,12 +65,11 @@ final class SiteActions {
     FencingToken token = ownership.fencingToken(observed.deployment(), observed.group());
     List<GroupEffect> power =
         switch (desired) {
-          case RUN -> run(withoutUnverified(site, ownership), ownership, token);
+          case RUN -> run(openable(site), ownership, token);
           case STOP ->
-              stop(
-                  withoutUnverified(site, ownership),
-                  token,
-                  ownership.owner() instanceof Owner.Moving);
+              ownership.owner() instanceof Owner.Moving
+                  ? stop(site, token, true)
+                  : unfenceThen(openable(site), open -> stop(open, token, false));
           case HOLD -> hold(site, token);
           case CLOSE -> close(site, token);
           case YIELD -> stop(site, token, true);
@@ -82,42 +81,36 @@ final class SiteActions {
         : power;
   }
 
-  /**
-   * An added VM that last ran at the unreachable site keeps its fence here and gets no new token.
-   * Otherwise, it would be stopped when that site returns.
-   */
-  private Site withoutUnverified(Site site, Ownership ownership) {
-    Set<String> unverified =
-        ownership.lock().isEmpty() ? misplaced.unverifiedAt(site.cluster()) : Set.of();
-    return unverified.isEmpty() ? site : site.with(m -> !unverified.contains(m.name()));
+  /** Any other VM keeps its fence, its token and its power state. */
+  private Site openable(Site active) {
+    return active.with(observed.membership().orElseThrow()::mayOpen);
   }
+
+  /** Unfences the VMs first, and goes on only once the updated fence has been observed. */
+  private List<GroupEffect> unfenceThen(Site site, Function<Site, List<GroupEffect>> next) {
+    Set<String> listed = entries(site, site::fences);
+    return listed.isEmpty()
+        ? next.apply(site)
+        : List.of(new Unfence(site.cluster(), site.fence().orElseThrow(), listed));
+  }
+
 
   /** A VM that is to start from a snapshot stays fenced until it has the restored disks. */
   private List<GroupEffect> run(Site site, Ownership ownership, FencingToken token) {
     List<SwitchDisks> switches = SnapshotDisks.toSwitch(site, ownership);
-    if (switches.isEmpty()) {
-      return run(site, token);
-    }
+    
     Set<String> waiting = switches.stream().map(SwitchDisks::name).collect(toSet());
     List<GroupEffect> effects = new ArrayList<>(switches);
-    effects.addAll(run(site.with(m -> !waiting.contains(m.name())), token));
+    effects.addAll(unfenceThen(site.with(m -> !waiting.contains(m.name())), open -> run(open, token)));
     return effects;
   }
 
-  /** Unfences the VMs first, and starts them only once the updated fence has been observed. */
   private List<GroupEffect> run(Site site, FencingToken token) {
-    Set<String> listed = names(site, m -> site.fencedBy(m.name()).isPresent());
-    if (!listed.isEmpty()) {
-      FenceFact fence = site.fence().orElseThrow();
-      return List.of(new Unfence(site.cluster(), fence, listed));
-    }
     List<GroupEffect> effects = new ArrayList<>();
     WaitingVms waiting = waiting(site, PowerAction.RUN);
     for (Member member : ours(site)) {
       VirtualMachineFact vm = member.vm().orElseThrow();
-      if (misplaced.isUpElsewhere(site, member, token)) {
-        continue;
-      }
+      
       if (idle.includes(site, member)) {
         idle.toRecordHere(site, member)
             .ifPresent(power -> effects.add(patch(site, member, token, power)));
@@ -136,7 +129,7 @@ final class SiteActions {
                 Power.START,
                 observed.taints().toTolerateAt(site.cluster()),
                 idle.switchedBack(member),
-                PowerSwitch.toStart(vm, site)));
+                PowerSwitch.toStart(vm)));
       } else if (PowerSwitch.isStarted(member)
           || (!PowerSwitch.isOff(member)
               && !PowerSwitch.awaitsStart(member)
@@ -189,9 +182,12 @@ final class SiteActions {
   private List<GroupEffect> hold(Site site, FencingToken token) {
     List<GroupEffect> effects = new ArrayList<>();
     Set<String> unlisted =
-        names(
+        entries(
             site,
-            m -> site.fencedBy(m.name()).filter(fence -> !missedFencing(fence, token)).isEmpty());
+            entry ->
+                site.fencedBy(entry)
+                    .filter(fence -> fence.sameGroup(token) && !missedFencing(fence, token))
+                    .isEmpty());
     if (!unlisted.isEmpty()) {
       effects.add(new Fence(site.cluster(), site.fence(), unlisted, token));
     }
@@ -212,7 +208,7 @@ final class SiteActions {
   private List<GroupEffect> close(Site site, FencingToken token) {
     List<GroupEffect> effects = new ArrayList<>();
     Set<String> unlisted =
-        names(site, m -> !site.fencedBy(m.name()).filter(token::equals).isPresent());
+        entries(site, entry -> site.fencedBy(entry).filter(token::equals).isEmpty());
     if (!unlisted.isEmpty()) {
       effects.add(new Fence(site.cluster(), site.fence(), unlisted, token));
     }
@@ -304,18 +300,15 @@ final class SiteActions {
   /** Members that exist at this site and do not belong to another group. */
   private List<Member> ours(Site site) {
     return site.members().stream()
-        .filter(m -> m.vm().isPresent() && m.takenBy().isEmpty())
-        .filter(m -> !misplaced.includes(site, m))
-        .toList();
+        .filter(m -> m.vm().isPresent() && m.takenBy().isEmpty()).toList();
   }
 
-  private Set<String> names(Site site, Predicate<Member> which) {
-    Set<String> names = new TreeSet<>();
-    site.members().stream()
+  private static Set<String> entries(Site site, Predicate<String> which) {
+    return site.members().stream()
         .filter(m -> m.takenBy().isEmpty())
+        .flatMap(m -> m.fenceEntries().stream())
         .filter(which)
-        .filter(m -> !misplaced.includes(site, m))
-        .forEach(m -> names.add(m.name()));
-    return names;
+        .collect(Collectors.toCollection(TreeSet::new));
   }
+
 }

@@ -9,7 +9,6 @@ import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.power.DrbdRepairs;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -242,13 +241,13 @@ final class EmergencyAftermath {
     if (activeSite.isEmpty() || isFrozen(observed)) {
       return Map.of();
     }
-    MisplacedMembers misplaced = new MisplacedMembers(observed);
+    
     Map<String, String> running = new TreeMap<>();
     for (Site site : observed.sites()) {
       if (!site.cluster().equals(activeSite.get()) && site.known()) {
         site.members().stream()
             .filter(m -> m.power() == Power.UP && m.takenBy().isEmpty())
-            .filter(m -> !misplaced.includes(site, m))
+            
             .filter(m -> canWrite(observed, site, m))
             .map(Member::name)
             .forEach(name -> running.put(name, site.cluster().name()));

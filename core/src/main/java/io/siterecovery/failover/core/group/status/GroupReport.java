@@ -255,7 +255,7 @@ public final class GroupReport {
 
   private List<String> readinessWarnings() {
     List<String> warnings = new ArrayList<>(replication.remarks());
-    warnings.addAll(TwoPrimaries.remarks(observed));
+    
     new GroupFit(observed).invalidOverride().ifPresent(warnings::add);
     validations
         .activeSite()

@@ -9,7 +9,6 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Copy;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.InvalidEdit;
-import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
 import io.siterecovery.failover.core.group.power.IdleVms;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -98,7 +97,6 @@ final class GroupValidation {
                 new ReplicatedDisks(observed))
             .warning(observed.restrictions().pending().waits())
             .and(refused)
-            .and(new MisplacedMembers(observed).fault())
         : Validation.asStandby(
             site,
             observed.bootOrder(),

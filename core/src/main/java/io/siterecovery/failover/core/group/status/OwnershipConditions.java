@@ -1,11 +1,11 @@
 package io.siterecovery.failover.core.group.status;
+import io.siterecovery.failover.core.messages.OutageMessages;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
-import io.siterecovery.failover.core.group.model.MisplacedMembers;
 import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.messages.FailureMessages;
@@ -65,8 +65,7 @@ record OwnershipConditions(GroupObservation observed) {
   private String unfreezeAdvice() {
     return "If VMs were force-started or the quorum cluster was restored from a backup, run "
         + Commands.UNFREEZE
-        + " to make the site with the newest fencing tokens active. Without pgctl: "
-        + Commands.deleteOwnership(observed.group(), observed.deployment());
+        + " to make the site with the newest fencing tokens active" + ActiveSiteSelection.toResume(observed).map(". Without pgctl, "::concat).orElse("");
   }
 
   /** Without a failover in progress, this state may need manual action. */
@@ -132,12 +131,11 @@ record OwnershipConditions(GroupObservation observed) {
           "Pending",
           other.cluster() + " is unreachable and is fenced only by DRBD");
     }
-    MisplacedMembers misplaced = new MisplacedMembers(observed);
-    boolean listed =
-        other.members().stream()
-            .filter(m -> !misplaced.includes(other, m))
-            .allMatch(m -> other.fencedBy(m.name()).isPresent());
-    if (!listed) {
+    if (!other.fenceEnforced().orElse(true)) {
+      return condition(
+          "Fenced", "False", "NotEnforced", OutageMessages.fenceNotEnforced(other.cluster()));
+    }
+    if (!other.members().stream().allMatch(m -> m.takenBy().isPresent() || other.fencesAll(m))) {
       return condition("Fenced", "False", "Pending", "fencing " + other.cluster());
     }
     if (other.fenceEnforced().isEmpty()) {
@@ -147,18 +145,10 @@ record OwnershipConditions(GroupObservation observed) {
           GroupConditions.CHECKING,
           "checking whether an admission policy enforces the fence on " + other.cluster());
     }
-    return other.fenceEnforced().get()
-        ? condition(
-            "Fenced",
-            "True",
-            "Admission",
-            "an admission policy prevents the VMs from starting on " + other.cluster())
-        : condition(
-            "Fenced",
-            "True",
-            "Reactive",
-            "no admission policy on "
-                + other.cluster()
-                + "; VMs started there are stopped within seconds");
+    return condition(
+        "Fenced",
+        "True",
+        "Admission",
+        "an admission policy prevents the VMs from starting on " + other.cluster());
   }
 }

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.group.status;
+import io.siterecovery.failover.core.messages.OutageMessages;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
@@ -140,8 +141,15 @@ record ReadinessConditions(
         .map(why -> new Refusal("NotTakenOn", why))
         .or(() ->
             SpecReconciliation.condition(observed).map(c -> new Refusal("Contested", c.message())))
-        .or(this::doubleWriters)
+        .or(this::fenceNotEnforced).or(this::doubleWriters)
         .or(new TerminatingReplicas(observed)::refusal);
+  }
+
+  private Optional<Refusal> fenceNotEnforced() {
+    return observed.sites().stream()
+        .filter(site -> !site.fenceEnforced().orElse(true))
+        .findFirst()
+        .map(site -> new Refusal("FenceNotEnforced", OutageMessages.fenceNotEnforced(site.cluster())));
   }
 
   /** The replicas agree while two guests corrupt a disk, so verification would find no loss. */

@@ -1,0 +1,249 @@
+package io.siterecovery.failover.core.group.model;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.Set;
+import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Owner;
+import java.util.Optional;
+import java.util.Map;
+import java.util.List;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import java.util.stream.Collectors;
+import io.siterecovery.failover.core.group.model.Member.Disk;
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.group.model.PendingMembers.Wait;
+import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+
+/**
+ * Decides which of the VMs that a group lists are its members, and when the others join.
+ *
+ * <p>Users and their tools recreate VMs, strip their annotations and edit groups at any moment. So
+ * none of their objects says who is a member. The GroupOwnership does, and a VM joins in one order:
+ *
+ * <ol>
+ *   <li>The start guards of both sites list it.
+ *   <li>The standby site's fence lists the VM and its PVCs.
+ *   <li>Once the VM is down there, the GroupOwnership records it.
+ *   <li>Only then are its copies created, and is a fence at the active site lifted.
+ * </ol>
+ *
+ * <p><b>A member is therefore fenced at each site that does not own it, unless that site was lost,
+ * and then its start guard holds the VM.</b> A failover needs to know nothing else about a VM's
+ * past. A VM that cannot join now is {@linkplain PendingMembers pending}, and the group leaves it
+ * alone.
+ *
+ * @param active the site that owns the group, or owned it until the failover began
+ * @param token any fencing token of the group
+ */
+public record Membership(Ownership ownership, Site active, Site standby, FencingToken token) {
+
+  /** Empty for a group that has no active site yet. */
+  public static Optional<Membership> of(List<Site> sites, Ownership ownership, FencingToken token) {
+    return ownership
+        .owner()
+        .home()
+        .map(home -> sites.getFirst().cluster().equals(home) ? sites : sites.reversed())
+        .map(both -> new Membership(ownership, both.getFirst(), both.getLast(), token));
+  }
+
+  public boolean isMember(String vm) {
+    return ownership.hasMember(vm) || (ownership.members().isEmpty() && looksLikeMember(vm));
+  }
+
+  /** Stands in for the record until it is first written, which a failover can delay. */
+  private boolean looksLikeMember(String vm) {
+    boolean hasToken =
+        Stream.of(active, standby)
+            .flatMap(site -> site.member(vm).flatMap(Member::fencingToken).stream())
+            .anyMatch(token::sameGroup);
+    return !wasLastAtLostSite(vm) && (hasToken || standby.fences(vm));
+  }
+
+  /** Whether the fence here shows that the site which is now unreachable had the VM last. */
+  private boolean wasLastAtLostSite(String vm) {
+    return isAtRest() && !standby.known() && active.fences(vm);
+  }
+
+  private boolean isAtRest() {
+    return ownership.lock().isEmpty() && ownership.owner() instanceof Owner.At;
+  }
+
+  /**
+   * VMs that were added after the group had left the site that is now unreachable. They may be
+   * running there, so they join through a failover that verifies them.
+   */
+  public Set<String> unverified() {
+    return standby.known()
+        ? Set.of()
+        : active.members().stream()
+            .filter(member -> member.vm().isPresent() && member.takenBy().isEmpty())
+            .map(Member::name)
+            .filter(vm -> wasLastAtLostSite(vm) && !isMember(vm))
+            .collect(Collectors.toSet());
+  }
+
+  /** The VMs that have not joined, but are about to. */
+  public Stream<String> joining() {
+    return candidates().filter(vm -> !ownership.hasMember(vm));
+  }
+
+  private Stream<String> candidates() {
+    return active.members().stream()
+        .map(Member::name)
+        .filter(vm -> !isTaken(vm))
+        .filter(vm -> at(active, vm).vm().isPresent() || at(standby, vm).vm().isPresent());
+  }
+
+  /** The record with the VMs that may join now, and with the current PVCs of all members. */
+  public Ownership updated() {
+    // A group that is created as stopped also stops its running VMs, so they join together.
+    boolean awaitsOthers =
+        ownership.members().isEmpty()
+            && standby.known()
+            && !candidates().allMatch(standby::fences);
+    if (!isAtRest() || awaitsOthers) {
+      return ownership;
+    }
+    Map<String, Set<String>> members = ownership.recorded();
+    candidates().filter(vm -> isMember(vm) || mayJoin(vm)).forEach(vm -> members.put(vm, claims(vm)));
+    return ownership.withMembers(members);
+  }
+
+  private boolean mayJoin(String vm) {
+    Member copy = at(standby, vm);
+    return standby.fencesAll(copy) && copy.power() == Power.DOWN && !wasLastAtLostSite(vm);
+  }
+
+  private Set<String> claims(String vm) {
+    return Stream.concat(at(active, vm).fencedClaims(), at(standby, vm).fencedClaims())
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether every VM is fenced at the standby site and recorded, so that it may be copied. */
+  public boolean isSettled() {
+    return updated().equals(ownership)
+        && candidates().allMatch(vm -> standby.fencesAll(at(standby, vm)));
+  }
+
+  /**
+   * Whether the active site may open the VM's disks. Outside a failover, they are fenced at the
+   * other site first.
+   */
+  public boolean mayOpen(Member member) {
+    String vm = member.name();
+    if (member.fenceEntries().stream().anyMatch(active::fences)) {
+      return isMember(vm)
+          && (!isAtRest() || !standby.known() || standby.fencesAll(at(standby, vm)));
+    }
+    return isMember(vm) || at(standby, vm).power() == Power.DOWN;
+  }
+
+  public PendingMembers pending() {
+    Map<String, Wait> waits = new TreeMap<>();
+    for (Member member : active.members()) {
+      if (!isMember(member.name())) {
+        waitOf(member.name()).ifPresent(wait -> waits.put(member.name(), wait));
+      }
+    }
+    return new PendingMembers(waits);
+  }
+
+  private Optional<Wait> waitOf(String vm) {
+    Member here = at(active, vm);
+    Member there = at(standby, vm);
+    if (wasLastAtLostSite(vm)) {
+      return Optional.empty();
+    }
+        if (!standby.fences(vm) && runs(there, here)) {
+      return fault(
+          standby,
+          "VM %s runs on the standby site %s, so it has not joined the group and is not protected."
+              + " It joins when the group fails over to %2$s, or when you stop it there",
+          vm);
+    }
+    if (isTaken(vm)) {
+      return Optional.empty();
+    }
+    if (ownership.owner() instanceof Owner.Moving || (!isAtRest() && active.fences(vm))) {
+      return Optional.of(
+          new Wait(
+              here.vm().isPresent() && !active.fences(vm) ? active.cluster() : standby.cluster(),
+              "VM %s was added during a failover, so it has not joined the group yet".formatted(vm),
+              false));
+    }
+    if (isStopped() && !active.fences(vm) && runs(here, there) && !mayBeStopped(vm)) {
+      return fault(
+          active,
+          "VM %s is running and the group's desiredState is stopped, so it has not joined the group and is not protected."
+              + " It joins when you start the group, or when you stop the VM",
+          vm);
+    }
+    if (existsOnlyAtStandby(here, there)) {
+      return fault(
+          standby,
+          "VM %s exists only on %s, but the active site is %s, so the VM is not managed or"
+              + " protected. Remove it from the group, or migrate it to %3$s first",
+          vm);
+    }
+    // That site's start guard may not list the VM.
+    return active.known() || standby.fences(vm)
+        ? Optional.empty()
+        : Optional.of(
+            new Wait(
+                active.cluster(),
+                "VM %s joins the group when %s is reachable".formatted(vm, active.cluster()),
+                false));
+  }
+
+  private Optional<Wait> fault(Site site, String message, String vm) {
+    return Optional.of(
+        new Wait(site.cluster(), message.formatted(vm, site.cluster(), active.cluster()), true));
+  }
+
+  /** Fencing such a VM would leave it unable to run anywhere. */
+  private boolean existsOnlyAtStandby(Member here, Member there) {
+    return there.vm().isPresent()
+        && !standby.fences(there.name())
+        && there.disks().stream().noneMatch(Disk::isElsewhere)
+        && here.vm().isEmpty()
+        && here.power() == Power.DOWN;
+  }
+
+  /** A failover overwrites {@code desiredState}, and keeps the user's value in the ownership. */
+  private boolean isStopped() {
+    return ownership.pendingState().isPresent()
+        ? ownership.hasPendingState(Ownership.DesiredPower.STOPPED)
+        : active.object().filter(o -> "stopped".equals(o.spec().desiredState())).isPresent();
+  }
+
+  private boolean mayBeStopped(String name) {
+    return ownership.members().isEmpty()
+        || active.object().stream()
+            .flatMap(object -> object.spec().virtualMachines().stream())
+            .anyMatch(vm -> vm.name().equals(name) && Boolean.TRUE.equals(vm.stopOnJoin()));
+  }
+
+  /**
+   * A VM that is restarting counts as running, and so does one that is still shutting down. One
+   * that waits for the disks of its namesake, as after a GitOps tool has applied it at both sites,
+   * does not.
+   */
+  private static boolean runs(Member vm, Member namesake) {
+    return isOn(vm)
+        ? vm.power() == Power.UP || !isOn(namesake)
+        : vm.isTerminating() && !isOn(namesake);
+  }
+
+  private static boolean isOn(Member member) {
+    return member.vm().isPresent() && !PowerSwitch.isOff(member);
+  }
+
+  private boolean isTaken(String vm) {
+    return at(active, vm).takenBy().isPresent() || at(standby, vm).takenBy().isPresent();
+  }
+
+  private static Member at(Site site, String vm) {
+    return site.member(vm)
+        .orElseGet(() -> new Member(vm, Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty()));
+  }
+}
