@@ -77,11 +77,7 @@ class MemberRemovalsTest {
 
   @Test
   void a_vm_without_a_copy_stays_fenced_until_the_running_sync_has_ended() {
-    view.apply(
-        new FactKey("west", ResourceKind.CONFIG_MAP.qualified(), "shop", ApiGroups.FENCE),
-        new FenceFact(
-            new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
-            Map.of("old", HELD.fencingToken("prod", GROUP).toString())));
+    fenceTheCopy();
     AtomicBoolean syncing = new AtomicBoolean(true);
     new MemberRemovals(services, _ -> syncing.get()).enqueue(GROUP);
     time.pass(Duration.ofSeconds(5));
@@ -97,6 +93,7 @@ class MemberRemovalsTest {
   void a_vm_that_left_its_group_is_released_as_soon_as_its_copy_is_gone() {
     machine("east", Map.of(), null);
     machine("west", Map.of(ApiGroups.COPY_OF, "east-uid"), Instant.EPOCH);
+fenceTheCopy();
     MemberRemovals departures = new MemberRemovals(services, _ -> false);
     departures.enqueue(GROUP);
     time.pass(Duration.ofMinutes(1));
@@ -141,7 +138,16 @@ class MemberRemovalsTest {
     assertThat(deleted).isEmpty();
   }
 
+  private void fenceTheCopy() {
+    view.apply(
+        new FactKey("west", ResourceKind.CONFIG_MAP.qualified(), "shop", ApiGroups.FENCE),
+        new FenceFact(
+            new ObjectMeta("uid", "1", 1, Instant.EPOCH, null, Map.of()),
+            Map.of("old", HELD.fencingToken("prod", GROUP).toString())));
+  }
+
   private void startRemoval() {
+    fenceTheCopy();
     originalExists = true;
     machine("east", Map.of(), null);
     machine("west", Map.of(ApiGroups.COPY_OF, "east-uid", ApiGroups.SEAL, "west-uid"), null);

@@ -1,4 +1,6 @@
 package io.siterecovery.failover.guard;
+import io.siterecovery.events.cluster.FenceFact;
+import io.siterecovery.model.ApiGroups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -182,6 +184,9 @@ class StartGuardsTest {
     String vms = ResourceKind.VIRTUAL_MACHINE.qualified();
     view.apply(new FactKey("east", vms, "shop", "left"), vm(false));
     view.apply(new FactKey("east", vms, "shop", "dns"), vm(true));
+    view.apply(
+        new FactKey("east", ResourceKind.CONFIG_MAP.qualified(), "shop", ApiGroups.FENCE),
+        new FenceFact(meta(), Map.of("left", "prod/shop.other/1/1")));
 
     assertThat(reconcile())
         .contains(new StartGuard(true, Set.of("db", "left"), Set.of("boot-1"), Set.of()));

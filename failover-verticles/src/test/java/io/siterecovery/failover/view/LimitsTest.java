@@ -1,4 +1,5 @@
 package io.siterecovery.failover.view;
+import io.siterecovery.events.cluster.ReachabilityFact;
 
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
@@ -45,6 +46,11 @@ class LimitsTest {
   private final TenantView view = new TenantView(_ -> {});
   private final GroupViews views =
       new GroupViews(view, tenant(), _ -> Optional.empty(), _ -> SyncResult.NONE);
+
+  LimitsTest() {
+    view.apply(
+        FactKey.reachability(SOURCE.name()), new ReachabilityFact(true, true, Instant.EPOCH, "", ""));
+  }
 
   @Test
   void a_group_that_is_held_gains_vms_only_while_there_is_room() {

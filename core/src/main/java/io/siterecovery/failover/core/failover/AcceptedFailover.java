@@ -100,7 +100,7 @@ public record AcceptedFailover(
     return with(vms, recalled, wasHeld);
   }
 
-  AcceptedFailover withMoreNotRecovered(List<NotRecovered> more) {
+  public AcceptedFailover withMoreNotRecovered(List<NotRecovered> more) {
     Set<String> known = NotRecovered.names(notRecovered);
     return more.isEmpty()
         ? this

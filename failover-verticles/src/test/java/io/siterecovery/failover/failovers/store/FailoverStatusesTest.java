@@ -100,9 +100,9 @@ class FailoverStatusesTest {
   }
 
   @Test
-  void reactive_fencing_is_not_reported_as_admission_control() {
-    begin("Reactive");
-    assertThat(condition("SourceFenced").message()).contains("any VM started there is stopped");
+  void a_fence_that_is_not_enforced_is_not_reported_as_admission_control() {
+ begin("NotEnforced");
+    assertThat(condition("SourceFenced").message()).contains("cluster1 does not enforce the fence");
     status =
         ResourceJson.read("status", JsonNodeFactory.instance.objectNode(), FailoverStatus.class);
     store(new Closing(accepted(), LATER), Progress.NONE);
@@ -202,10 +202,11 @@ class FailoverStatusesTest {
 
   @Test
   void vms_that_have_not_joined_are_not_reported_as_running() {
-    String expected =
-        "VMs that have not joined the group were not failed over: db, mail; all other VMs are running on cluster2";
+    String expected = "some VMs were not recovered on cluster2: db: it was added late";
     store(
-        new Completed(accepted(), Optional.of(VmMessages.notJoined(List.of("db", "mail")))),
+        new Completed(
+            accepted().withMoreNotRecovered(List.of(new NotRecovered("db", "it was added late"))),
+            Optional.of(VmMessages.notJoined(List.of("db")))),
         reported(null, SOME));
     assertThat(status.message()).startsWith(expected);
 

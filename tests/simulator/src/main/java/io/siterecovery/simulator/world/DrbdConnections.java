@@ -178,7 +178,10 @@ final class DrbdConnections {
     }
     boolean aFollowsB = diskless || b.precedes(a);
     boolean bFollowsA = diskless || a.precedes(b);
+    // With rr-conflict at its default, a Primary with consistent data never becomes a SyncTarget.
     if (wouldHaveTwoPrimaries(a, b)
+        || (a.primary && a.isConsistent() && !aFollowsB)
+        || (b.primary && b.isConsistent() && !bFollowsA)
         || (!aFollowsB && !bFollowsA)
         || DisklessRules.hasOtherData(link)
         || DisklessRules.hasOtherData(back)) {

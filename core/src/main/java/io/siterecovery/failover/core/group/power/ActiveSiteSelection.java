@@ -139,7 +139,9 @@ public final class ActiveSiteSelection {
 
   /** The command that makes the site active which was so last, if one is known. */
   public static Optional<String> toResume(GroupObservation observed) {
-    return lastActiveSite(observed).map(site -> setActive(observed, site));
+    return lastActiveSite(observed)
+        .filter(_ -> observed.sites().stream().allMatch(Site::known))
+        .map(site -> setActive(observed, site));
   }
 
 
