@@ -41,7 +41,7 @@ class StatusWordsTest {
           "Asked",
           "Admission",
           "AlreadyExists",
-          "Reactive",
+          "NotEnforced",
           "Held",
           "DesiredState",
           "Owned",

@@ -72,7 +72,7 @@ class OnboardingPreflightTest {
   @Test
   void versions_are_compared_as_numbers() {
     assertThat(version("v1.30.0")).isEqualTo(Outcome.OK);
-    assertThat(version("v1.28.0")).as("its fence is reactive").isEqualTo(Outcome.WARNING);
+    assertThat(version("v1.28.0")).as("it has no policies").isEqualTo(Outcome.FAILED);
     assertThat(version("v1.9.9")).isEqualTo(Outcome.FAILED);
     assertThat(version("1.27+")).isEqualTo(Outcome.FAILED);
     assertThat(version("v2.0.0")).isEqualTo(Outcome.OK);

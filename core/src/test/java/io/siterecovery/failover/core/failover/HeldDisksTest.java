@@ -32,7 +32,7 @@ class HeldDisksTest extends FailoverScene {
     n3.heardAt = NOW.minusSeconds(60);
     world.target =
         new Side(
-            true, side(Power.DOWN).vms(), DesiredPower.RUNNING, false, List.of(), Set.of("n2"));
+            true, side(Power.DOWN).vms(), DesiredPower.RUNNING, false, Set.of("n2"));
   }
 
   @Test
