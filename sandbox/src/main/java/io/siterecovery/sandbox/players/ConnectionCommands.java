@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 final class ConnectionCommands {
 
   static final String CONFIGURED = "Failure: (125) Device has a net-config (use disconnect first)";
+  static final String DISCARD_AT_PRIMARY =
+      "Failure: (123) --discard-my-data not allowed when primary.";
 
   /**
    * Connects to these peers. DRBD refuses that for each connection that is not StandAlone, and
@@ -17,7 +19,7 @@ final class ConnectionCommands {
    */
   static Optional<String> connect(Replica replica, Predicate<PeerLink> to, boolean discard) {
     if (discard && replica.primary) {
-      return Optional.of("Failure: (123) --discard-my-data not allowed when primary.");
+      return Optional.of(DISCARD_AT_PRIMARY);
     }
     List<PeerLink> links = replica.links.stream().filter(to).toList();
     List<PeerLink> alone = links.stream().filter(l -> l.standAlone).toList();

@@ -310,8 +310,13 @@ final class ManualResources {
         if (!own.connection().equals("StandAlone")) {
           return failed(10, "Failure: (125) Device has a net-config");
         }
+        boolean discard =
+            command.contains("--discard-my-data") || command.contains("--discard-my-data=yes");
+        if (discard && own.attached != null && own.attached.primary) {
+          return failed(10, ConnectionCommands.DISCARD_AT_PRIMARY);
+        }
         peer.connects = true;
-        own.link().ifPresent(link -> ConnectionCommands.connect(link.owner, _ -> true, false));
+        own.link().ifPresent(link -> ConnectionCommands.connect(link.owner, _ -> true, discard));
         meet(own);
       }
     }

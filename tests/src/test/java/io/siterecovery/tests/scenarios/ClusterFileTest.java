@@ -54,6 +54,24 @@ class ClusterFileTest {
   }
 
   @Test
+  void the_file_of_the_real_stack_allows_a_split_brain_with_the_drbd_operator() throws IOException {
+    Path manifests = Path.of("../tests/real-stack/manifests");
+    String common = Files.readString(manifests.resolve("scenarios.yaml"));
+    String template =
+        common.substring(0, common.indexOf("  compareReplicas:"))
+            + Files.readString(manifests.resolve("scenarios-operator.yaml"));
+    ClusterFile file =
+        read(
+            template
+                .replace("/admin.kubeconfig", ".kubeconfig")
+                .replace("${NAMESPACE}", "app")
+                .replace("${CLASS}", "local"),
+            "UTF-8");
+    assertThat(file.vms()).singleElement().matches(TestVm::usesOperator);
+    assertThat(ClusterSuite.whyNot(file, Scenario.SPLIT_BRAIN)).isEmpty();
+  }
+
+  @Test
   void the_file_of_the_real_stack_allows_its_scenarios_with_the_linux_guest() throws IOException {
     String template = Files.readString(Path.of("../tests/real-stack/manifests/scenarios.yaml"));
     ClusterFile file =

@@ -109,7 +109,8 @@ public final class Reprotection {
           new ReprotectCause.AgentsCannotReconnect(group, DrbdCommands.whyManual(resyncs)));
     }
     return over
-        ? new Failed(new ReprotectCause.NotConnected(group, failures().toList(), disconnected))
+        ? new Failed(
+            new ReprotectCause.NotConnected(group, obstacle(), failures().toList(), disconnected))
         : pending;
   }
 
@@ -182,6 +183,19 @@ public final class Reprotection {
         .map(peer ->
             new ReplicaIssue.NotConnected(replica.node(), peer.name(), peer.connection().text()))
         .map(issue -> at.replication().ofDisks(resource, issue));
+  }
+
+  private ReprotectCause.Obstacle obstacle() {
+    if (at.replication().reports().stream()
+        .anyMatch(replica -> replica.hasDisk() && !replica.isCurrentAt(now, Freshness.REPORT))) {
+      return ReprotectCause.Obstacle.SILENT_AGENT;
+    }
+    if (failures().findAny().isPresent()) {
+      return ReprotectCause.Obstacle.AGENT_ERROR;
+    }
+    return repair.commands().isEmpty()
+        ? ReprotectCause.Obstacle.NETWORK
+        : ReprotectCause.Obstacle.STAND_ALONE;
   }
 
   private Stream<String> failures() {

@@ -41,9 +41,14 @@ final class ReprotectMessages {
           Message.of(Reason.NOT_CONNECTED, "the replicas of %s are not connected", c.group())
               .next(
                   "%s, then run %s",
-                  c.agentErrors().isEmpty()
-                      ? "check the replication network and DRBD's kernel log (dmesg) on the nodes listed"
-                      : "correct the error that the node agent reports",
+                  switch (c.obstacle()) {
+                    case SILENT_AGENT -> "start the nodes or node agents that are not reporting";
+                    case AGENT_ERROR -> "correct the error that the node agent reports";
+                    case STAND_ALONE ->
+                        "find out from DRBD's kernel log (dmesg) and the node agent's log why the nodes listed stay StandAlone";
+                    case NETWORK ->
+                        "check the replication network and DRBD's kernel log (dmesg) on the nodes listed";
+                  },
                   Commands.reprotect(c.group()))
               .details(
                   Stream.concat(c.agentErrors().stream(), ReplicaMessages.of(c.issues()).stream())

@@ -17,8 +17,19 @@ public sealed interface ReprotectCause extends Cause {
 
   record AgentsCannotReconnect(GroupId group, String why) implements ReprotectCause {}
 
-  record NotConnected(GroupId group, List<String> agentErrors, List<ReplicaIssue> issues)
+  record NotConnected(
+      GroupId group, Obstacle obstacle, List<String> agentErrors, List<ReplicaIssue> issues)
       implements ReprotectCause {}
+
+  /** What keeps the replicas apart, as far as the reports show it. */
+  enum Obstacle {
+    SILENT_AGENT,
+    AGENT_ERROR,
+    /** DRBD does not try to connect, so the state says nothing about the network. */
+    STAND_ALONE,
+    /** Both ends try to connect. */
+    NETWORK
+  }
 
   /**
    * @param id identifies the data that a user approves for discarding

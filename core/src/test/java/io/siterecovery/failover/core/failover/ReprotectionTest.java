@@ -96,6 +96,22 @@ class ReprotectionTest {
   }
 
   @Test
+  void the_advice_blames_the_network_only_if_both_ends_try_to_connect() {
+    assertThat(advice()).contains("stay StandAlone").doesNotContain("network");
+
+    loser.answered("uid-1-a", DrbdAction.DISCARD_DIVERGED_DATA, ActionOutcome.FAILED, "no");
+    assertThat(advice()).contains("error that the node agent reports");
+
+    loser.to("n2").connection = CONNECTING;
+    winner.to("n1").connection = CONNECTING;
+    assertThat(advice()).contains("check the replication network");
+  }
+
+  private String advice() {
+    return ((Failed) evaluate(new Pending(NOW.minusSeconds(1)))).why().next();
+  }
+
+  @Test
   void a_tie_breaker_without_an_agent_is_reconnected_after_the_discard() {
     loser.to("n3").down(STAND_ALONE).client = true;
     assertThat(commands()).noneMatch(command -> command.text().endsWith(":n3"));
