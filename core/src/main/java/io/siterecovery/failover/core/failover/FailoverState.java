@@ -82,6 +82,7 @@ public sealed interface FailoverState {
   record Pending(Instant deadline, boolean queued) implements FailoverState {
 
     private static final Duration DEADLINE_EXTENSION = Duration.ofMinutes(5);
+    private static final Duration POSTPONEMENT = Duration.ofSeconds(10);
 
     /**
      * The minimum time left until the deadline when the request leaves the queue, so that preflight
@@ -97,6 +98,16 @@ public sealed interface FailoverState {
       return queued && now.isBefore(deadline.minus(MIN_TIME_LEFT))
           ? this
           : new Pending(now.plus(DEADLINE_EXTENSION), true);
+    }
+
+    /**
+     * Waits for routine work. The step is short, so that the wait for any other missing fact is
+     * hardly longer than usual once the work has ended.
+     */
+    Pending postponedAt(Instant now) {
+      return queued && now.isBefore(deadline.minus(MIN_TIME_LEFT))
+          ? this
+          : new Pending(now.plus(MIN_TIME_LEFT).plus(POSTPONEMENT), true);
     }
 
     /** Whether no instance reconciled the queued request around its deadline. */

@@ -83,8 +83,28 @@ public record ObservedGroup(
   /**
    * @param reason what is wrong or unknown; empty if healthy
    * @param resync the remaining part of a running resync
+   * @param busy a line for each disk that routine work disturbs. These disks have no fault, so the
+   *     other fields leave them out
    */
-  public record Health(State state, String reason, Optional<Resync> resync) {
+  public record Health(State state, String reason, Optional<Resync> resync, List<String> busy) {
+
+    public Health {
+      busy = List.copyOf(busy);
+    }
+
+    public Health(State state, String reason, Optional<Resync> resync) {
+      this(state, reason, resync, List.of());
+    }
+
+    public boolean isBusy() {
+      return !busy.isEmpty();
+    }
+
+    /** The health once the routine work has ended. */
+    public Health afterwards() {
+      return new Health(state, reason, resync);
+    }
+
     public Health(State state, String reason) {
       this(state, reason, Optional.empty());
     }

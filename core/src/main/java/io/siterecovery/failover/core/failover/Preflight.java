@@ -28,7 +28,7 @@ import java.util.Set;
  * Accepts or refuses a request before anything is changed. Pure.
  *
  * <p>Preflight waits for missing facts until the deadline, and refuses immediately if a known fact
- * blocks the failover.
+ * blocks the failover. Routine work on a disk postpones the deadline.
  */
 public final class Preflight {
 
@@ -209,7 +209,11 @@ public final class Preflight {
         && !request.isReprotect()) {
       // Only an emergency failover that would be accepted may end the hold.
       FailoverState unlocked = byOwner(pending, request, observed, target, known);
-      return unlocked instanceof FailoverState.Active ? pending.queuedAt(observed.now()) : unlocked;
+      return switch (unlocked) {
+        case FailoverState.Active _ -> pending.queuedAt(observed.now());
+        case Pending _ -> pending;
+        case FailoverState.Finished _ -> unlocked;
+      };
     }
     if (held.isPresent()) {
       return request.isEmergency() && endsSoon(at, ownership)
@@ -257,8 +261,14 @@ public final class Preflight {
         isOver(pending, observed)
             || isLost(candidates.target(), observed)
             || (!request.isEmergency() && isLost(candidates.source(), observed));
-    return switch (candidates.toFailOver(over)) {
+    boolean busy = candidates.group().observed().health().isBusy();
+    boolean postpones =
+        busy && observed.now().isBefore(request.requestedAt().plus(observed.limits().failover()));
+    // A planned failover never leaves a healthy VM behind because it is busy.
+    return switch (candidates.toFailOver(over && (request.isEmergency() || !busy))) {
       case PartialFailover.Blocked(var why) when over -> new Failed(why.refusal(), false);
+      case PartialFailover.Blocked(FailoverCheck.NotYet _) when postpones ->
+          pending.postponedAt(observed.now());
       case PartialFailover.Blocked(var why) -> waitOrRefuse(pending, observed, why);
       case PartialFailover.Ready _ when queues -> pending.queuedAt(observed.now());
       case PartialFailover.Ready(var left) ->

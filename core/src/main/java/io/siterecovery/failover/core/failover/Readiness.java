@@ -60,6 +60,9 @@ public record Readiness(List<Refusal> blockers, List<Refusal> notYet) {
       (at.health().state() == State.UNKNOWN ? notYet : wrong)
           .add(new Refusal(notHealthy(group, at.health(), replication)));
     }
+    if (at.health().isBusy() && !unreachable) {
+      notYet.add(new Refusal(new ReadinessCause.Busy(group, at.health().busy())));
+    }
     // Problems that a user must act on first are listed first.
     List<Refusal> all =
         Stream.of(at.stuck().onLostHosts(group, source, target), at.stuck().attached(group, source))

@@ -95,6 +95,10 @@ final class ReadinessMessages {
                       c.degraded() ? "Degraded" : "Unknown"),
                   c.group())
               .details(c.replication());
+      case ReadinessCause.Busy c ->
+          Message.of(Reason.BUSY, "routine work on the disks of %s has not finished", c.group())
+              .next("wait for it to finish")
+              .details(c.disks());
       case ReadinessCause.SnapshotRunning c ->
           Message.of(
                   Reason.SNAPSHOT_RUNNING,

@@ -74,6 +74,9 @@ public sealed interface ReadinessCause extends Cause {
   record ReplicationNotHealthy(GroupId group, boolean degraded, List<String> replication)
       implements ReadinessCause {}
 
+  /** Routine work disturbs these disks, and ends without a user's help. */
+  record Busy(GroupId group, List<String> disks) implements ReadinessCause {}
+
   record SnapshotRunning(GroupId group, ClusterId source, List<String> operations)
       implements ReadinessCause {}
 

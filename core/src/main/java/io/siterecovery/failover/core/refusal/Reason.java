@@ -11,6 +11,7 @@ public enum Reason {
   API_ONLY_DOWN("ApiOnlyDown"),
   APPROVAL_NEEDED("ApprovalNeeded"),
   BETWEEN_SITES("BetweenSites"),
+  BUSY("Busy"),
   CANCELLED("Cancelled"),
   CANNOT_ATTACH("CannotAttach"),
   CONFIRMATION_NEEDED("ConfirmationNeeded"),

@@ -44,6 +44,7 @@ final class PossibleRequests {
           new Health(Health.State.HEALTHY, ""),
           new Health(Health.State.DEGRADED, "outdated"),
           new Health(Health.State.UNKNOWN, "no report"),
+          new Health(Health.State.HEALTHY, "", Optional.empty(), List.of("a snapshot")),
           new Health(Health.State.DEGRADED, "", Optional.of(new Resync(1, Optional.empty()))));
 
   private static final List<MissingPrerequisite> MISSING =

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group;
 
+import static io.siterecovery.failover.core.Fixtures.GROUP;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
@@ -10,16 +11,29 @@ import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.Fixtures;
+import io.siterecovery.failover.core.failover.FailoverRequest;
+import io.siterecovery.failover.core.failover.FailoverState;
+import io.siterecovery.failover.core.failover.FailoverState.Failed;
+import io.siterecovery.failover.core.failover.FailoverState.Pending;
+import io.siterecovery.failover.core.failover.FailoverTimeouts;
+import io.siterecovery.failover.core.failover.ObservedGroup;
+import io.siterecovery.failover.core.failover.Preflight;
+import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.fit.Nodes;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.RoutineWork;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.proof.Layout;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
+import io.siterecovery.failover.core.taint.Taints;
+import io.siterecovery.model.ConditionType;
+import io.siterecovery.model.FailoverSpecBuilder;
 import io.siterecovery.model.Finding;
+import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.List;
@@ -32,6 +46,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** In a group of the VMs "vm" and "db", routine work on the first excuses nothing of the second. */
 class RoutineSubjectsTest extends NetworkScene {
@@ -156,7 +172,123 @@ class RoutineSubjectsTest extends NetworkScene {
     assertThat(reasonsAt(2)).containsExactly("SnapshotRunning");
   }
 
-  private List<String> reasonsAt(int seconds) {
+  @ParameterizedTest
+  @CsvSource({
+    "snapshot, planned, Refuse, 59",
+    "snapshot, planned, Allow, 59",
+    "snapshot, emergency, Allow, 59",
+    "resize, planned, Refuse, 290",
+    "resize, planned, Allow, 290",
+    "resize, emergency, Allow, 290",
+    "restart, planned, Refuse, 89",
+    "restart, planned, Allow, 89",
+    "restart, emergency, Allow, 89"
+  })
+  void a_failover_waits_for_routine_work_and_leaves_no_vm_behind(
+      String work, String type, String partial, int lasts) {
+    switch (work) {
+      case "snapshot" -> first.change = RoutineSubjectsTest::pausedForSnapshot;
+      case "resize" -> {
+        first.change = RoutineSubjectsTest::grown;
+        first.fallBehind();
+      }
+      default -> silent = "b1";
+    }
+    FailoverState state = new Pending(NOW.plusSeconds(30));
+    for (int second = 11; second <= lasts; second++) {
+      state = preflightAt(second, (Pending) state, type, partial);
+      assertThat(state).as("after %d s", second).isInstanceOf(Pending.class);
+    }
+    assertThat(reasonsAt(lasts)).isEmpty();
+    assertThat(ConditionType.READY_FOR_FAILOVER.reasonIn(source.status.conditions()))
+        .isEqualTo("Busy");
+
+    first.change = UnaryOperator.identity();
+    first.layout.disks.clear();
+    silent = "";
+    assertThat(preflightAt(lasts + 1, (Pending) state, type, partial))
+        .isInstanceOfSatisfying(
+            FailoverState.Closing.class,
+            closing -> assertThat(closing.accepted().notRecovered()).isEmpty());
+  }
+
+  @Test
+  void a_pause_that_overruns_is_a_fault_for_the_failover_and_the_status_alike() {
+    first.change = RoutineSubjectsTest::pausedForSnapshot;
+    assertThat(reasonsAt(1)).isEmpty();
+
+    assertThat(refusalAt(61, "Refuse").reason()).isEqualTo("ReplicationNotHealthy");
+    assertThat(reasonsAt(61)).containsAnyOf("CannotWrite", "WritesPaused");
+  }
+
+  @Test
+  void no_advice_leaves_a_busy_vm_behind_because_another_has_a_fault() {
+    first.change = RoutineSubjectsTest::pausedForSnapshot;
+    second.layout.cut();
+
+    assertThat(refusalAt(1, "Refuse").message())
+        .contains("disk vm-disk of VM vm: a snapshot is being taken", "db-disk")
+        .doesNotContain("partial", "suspended");
+    assertThat(preflightAt(1, new Pending(NOW.plusSeconds(30)), "planned", "Allow"))
+        .isInstanceOf(Pending.class);
+  }
+
+  @Test
+  void a_planned_failover_that_runs_out_of_time_leaves_no_busy_vm_behind() {
+    first.change = RoutineSubjectsTest::pausedForSnapshot;
+
+    assertThat(refusalAt(31, "Allow").reason()).isEqualTo("Busy");
+  }
+
+  @Test
+  void a_group_that_no_vm_has_joined_is_neither_ready_nor_in_sync() {
+    ProtectionGroupStatus status =
+        new GroupReport(observedAt(1).of(Set.of())).statuses(_ -> true).getFirst().status();
+
+    assertThat(ConditionType.READY_FOR_FAILOVER.reasonIn(status.conditions()))
+        .isEqualTo("NoMembers");
+    assertThat(ConditionType.READY_FOR_EMERGENCY.in(status.conditions()).orElseThrow().status())
+        .isNotEqualTo("True");
+    assertThat(status.syncState()).isEqualTo("Unknown");
+    assertThat(status.replicationHealth()).isEqualTo("Unknown");
+  }
+
+  private Refusal refusalAt(int seconds, String partial) {
+    return ((Failed) preflightAt(seconds, new Pending(NOW.plusSeconds(30)), "planned", partial))
+        .why();
+  }
+
+  private FailoverState preflightAt(int seconds, Pending pending, String type, String partial) {
+    GroupObservation group = observedAt(seconds);
+    Function<GroupObservation, ObservedGroup> input =
+        part -> new GroupReport(part).preflightInput(Optional.of(TARGET), type.equals("emergency"));
+    return Preflight.evaluate(
+        pending,
+        new FailoverRequest(
+            "uid-1",
+            "move",
+            "origin",
+            "move",
+            NOW,
+            FailoverSpecBuilder.builder()
+                .protectionGroup(GROUP.name())
+                .targetCluster(TARGET.name())
+                .failoverType(type)
+                .partial(partial)
+                .build(),
+            false),
+        new Preflight.Observed(
+            group.now(),
+            true,
+            new Preflight.Subject.Known(
+                GROUP, input.apply(group), vms -> input.apply(group.of(vms))),
+            Optional.of(TARGET),
+            Map.of(SOURCE, Optional.empty(), TARGET, Optional.empty()),
+            Taints.NONE,
+            FailoverTimeouts.DEFAULT));
+  }
+
+  private GroupObservation observedAt(int seconds) {
     Instant now = NOW.plusSeconds(seconds);
     source.others = List.of(member(db));
     target.others = List.of(member(standbyDb));
@@ -168,7 +300,11 @@ class RoutineSubjectsTest extends NetworkScene {
             Stream.concat(first.reportsAt(now), second.reportsAt(now)).toList());
     GroupObservation observed = observe().at(now).after(remembered);
     remembered = observed.routine();
-    GroupPolicy.decide(observed)
+    return observed;
+  }
+
+  private List<String> reasonsAt(int seconds) {
+    GroupPolicy.decide(observedAt(seconds))
         .report()
         .statuses(_ -> true)
         .forEach(write ->

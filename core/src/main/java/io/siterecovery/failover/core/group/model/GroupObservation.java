@@ -413,6 +413,11 @@ public record GroupObservation(
         .flatMap(o -> Membership.of(sites, o, o.fencingToken(deployment, group)));
   }
 
+  /** False while all listed VMs still wait to join the group. */
+  public boolean hasMembers() {
+    return sites.stream().anyMatch(site -> !site.members().isEmpty());
+  }
+
   /** The active site; empty if the group has no owner or is failing over. */
   public Optional<ClusterId> activeSite() {
     return ownership

@@ -18,11 +18,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,44 +67,54 @@ public final class ReplicationHealth {
   public Health verdict() {
     Health known = verdict;
     if (known == null) {
-      known = evaluate();
+      known = evaluate(_ -> Optional.empty());
       verdict = known;
     }
     return known;
   }
 
-  /** The health of the volumes whose problems are not excused. */
-  public ReplicationHealth without(Predicate<Problem> excused) {
-    return new ReplicationHealth(
-        replication.filter(volume -> problem(volume).filter(excused).isEmpty()),
-        sites,
-        activeSite,
-        now);
+  /**
+   * The verdict that a failover and the findings act on: each disk is healthy, busy or faulty.
+   *
+   * @param routine the work that explains a problem, and that is still within its limit
+   */
+  public Health verdict(Function<Problem, Optional<RoutineTask.Kind>> routine) {
+    return verdict().state() == State.HEALTHY ? verdict() : evaluate(routine);
   }
 
-  private Optional<Problem> problem(GroupVolume volume) {
-    Optional<Problem.Disk> disk = volume.resource().map(Problem.Disk::new);
-    return switch (of(volume).state()) {
-      case HEALTHY -> Optional.empty();
-      case UNKNOWN -> disk.map(subject -> new Problem(Problem.Kind.UNREPORTED, subject));
-      case DEGRADED -> disk.map(subject -> new Problem(Problem.Kind.DEGRADED, subject));
-    };
+  private static Optional<Problem> problem(GroupVolume volume, Health health) {
+    Problem.Kind kind =
+        health.state() == State.UNKNOWN ? Problem.Kind.UNREPORTED : Problem.Kind.DEGRADED;
+    return volume.resource().map(resource -> new Problem(kind, new Problem.Disk(resource)));
   }
 
-  private Health evaluate() {
+  private Health evaluate(Function<Problem, Optional<RoutineTask.Kind>> routine) {
     // An unknown disk is in this list as a volume with a fault. So the list is empty only if
     // the VMs have no disks.
-    List<Health> all = replication.volumes().stream().map(this::of).toList();
+    Map<GroupVolume, Health> faults = new LinkedHashMap<>();
+    List<String> busy = new ArrayList<>();
+    for (GroupVolume volume : replication.volumes()) {
+      Health health = of(volume);
+      if (health.state() != State.HEALTHY) {
+        problem(volume, health)
+            .flatMap(routine)
+            .ifPresentOrElse(
+                work -> busy.add(volume.describe() + ": " + work.described()),
+                () -> faults.put(volume, health));
+      }
+    }
     List<Health> faulty =
         Stream.of(State.DEGRADED, State.UNKNOWN)
-            .flatMap(v -> all.stream().filter(h -> h.state() == v))
+            .flatMap(v -> faults.values().stream().filter(h -> h.state() == v))
             .toList();
+    List<String> listed = busy.stream().limit(MAX_VOLUMES).toList();
     return faulty.isEmpty()
-        ? new Health(State.HEALTHY, "")
+        ? new Health(State.HEALTHY, "", Optional.empty(), listed)
         : new Health(
             faulty.getFirst().state(),
             some(faulty.stream().map(Health::reason).toList(), MAX_VOLUMES, "; "),
-            Resync.of(replication, now));
+            Resync.of(busy.isEmpty() ? replication : replication.filter(faults::containsKey), now),
+            listed);
   }
 
   private static String some(List<String> all, int max, String between) {

@@ -35,5 +35,15 @@ public record RoutineTask(Kind kind, Problem.Subject subject) {
     public Duration limit() {
       return limit;
     }
+
+    /** A clause for messages about the task's subject. */
+    public String described() {
+      return switch (this) {
+        case SCHEDULED_FREEZE, FREEZE, VM_SNAPSHOT, STORAGE_SNAPSHOT -> "a snapshot is being taken";
+        case MIGRATION_PAUSE, LIVE_MIGRATION, VOLUME_MIGRATION -> "a migration is in progress";
+        case RESIZE -> "it is being resized";
+        case AGENT_RESTART -> "a node agent is restarting";
+      };
+    }
   }
 }

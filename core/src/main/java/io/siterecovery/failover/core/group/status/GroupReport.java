@@ -134,7 +134,9 @@ public final class GroupReport {
 
   /** The group's replication health, evaluated for a failover from the active site. */
   public Health health() {
-    return replication.verdict();
+    return observed.hasMembers()
+        ? replication.verdict()
+        : new Health(Health.State.UNKNOWN, "no VM has joined the group, so no disk is checked");
   }
 
   /** The status of a ProtectionGroup object that does not define a valid group. */
@@ -197,7 +199,7 @@ public final class GroupReport {
             .map(ObservedOwnership::ownership)
             .map(o -> o.withMoreNotRecovered(notRecovered())),
         failure().or(() -> observed.frozenBy()).or(() -> unfitClasses(target)),
-        health(),
+        replication.verdict(routine::explanation),
         missing,
         sides,
         observed.replication(),
@@ -392,7 +394,7 @@ public final class GroupReport {
                     routine::excuses,
                     readinessConditions(),
                     to -> preflightInput(Optional.of(to), false))
-                .of(status, replication))
+                .of(status, replication.verdict(routine::explanation)))
         : Optional.empty();
   }
 
@@ -427,7 +429,7 @@ public final class GroupReport {
    * write.
    */
   private String dataState(@Nullable DataAtRisk risk) {
-    String state = replication.syncState();
+    String state = observed.hasMembers() ? replication.syncState() : "Unknown";
     boolean complete =
         risk != null
             && risk.bytes() == 0

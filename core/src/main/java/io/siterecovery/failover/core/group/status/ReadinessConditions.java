@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Computes the {@code ReadyForFailover} and {@code Synced} conditions. They continuously report
@@ -60,6 +61,9 @@ record ReadinessConditions(
       return condition(
           READY, "False", "InOperation", "Failover " + lock.get().failover() + " is in progress");
     }
+    if (!observed.hasMembers()) {
+      return condition(READY, "False", "NoMembers", withoutMembers());
+    }
     ObservedGroup group = requested.apply(other.get());
     Readiness readiness = Readiness.of(observed.group(), group, activeSite.get(), other.get());
     if (!readiness.blockers().isEmpty()) {
@@ -77,6 +81,15 @@ record ReadinessConditions(
         .get()
         .map(why -> "Validation failed: " + why)
         .orElse("the group has no active site; see the Owned condition");
+  }
+
+  private String withoutMembers() {
+    return withRemarks(
+        "no VM has joined the group, so a failover would recover none",
+        Stream.concat(
+                observed.restrictions().refusesMembers().stream(),
+                observed.restrictions().pending().waits().stream())
+            .toList());
   }
 
   private Optional<ClusterId> otherThan(ClusterId activeSite) {

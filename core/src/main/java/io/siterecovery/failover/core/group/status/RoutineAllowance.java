@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  *
  * <p>A snapshot freezes a guest, and an upgrade restarts an agent. Each looks like a fault, and a
  * status that turns red every night teaches users to ignore it. So a task that is within its limit
- * excuses the problems that its kind causes to its own subject, and no others. The conditions stay
- * as they are, because a failover does have to wait for the task.
+ * excuses the problems that its kind causes to its own subject, and no others. A failover waits for
+ * such a problem to end, and the findings leave it out.
  */
 final class RoutineAllowance {
 
@@ -35,18 +35,10 @@ final class RoutineAllowance {
   /** The end of the limit of each task that has not reached it. */
   private final Map<RoutineTask, Instant> ends = new HashMap<>();
 
-  /** False while there is no task, or a fault that no routine work causes. */
-  private final boolean excusesAny;
-
   RoutineAllowance(GroupObservation observed) {
     this.observed = observed;
     observed.routine().since().forEach(this::allow);
-    List<Replication.Host> silent = silentHosts();
-    silent.forEach(host -> restartOf(host).ifPresent(at -> allow(restart(host), at)));
-    excusesAny =
-        !ends.isEmpty()
-            && silent.stream().map(RoutineAllowance::restart).allMatch(ends::containsKey)
-            && !hasBrokenReplica();
+    silentHosts().forEach(host -> restartOf(host).ifPresent(at -> allow(restart(host.node()), at)));
   }
 
   private void allow(RoutineTask task, Instant start) {
@@ -72,14 +64,20 @@ final class RoutineAllowance {
   }
 
   boolean excusesAny() {
-    return excusesAny;
+    return !ends.isEmpty();
   }
 
   boolean excuses(Problem problem) {
-    return excusesAny
-        && affecting(problem.subject())
-            .anyMatch(subject ->
-                causesOf(problem.kind()).stream().anyMatch(kind -> allows(kind, subject)));
+    return explanation(problem).isPresent();
+  }
+
+  /** The work that explains a problem. None does if one of the subject's disks has a real fault. */
+  Optional<Kind> explanation(Problem problem) {
+    Problem.Subject subject = problem.subject();
+    return causesOf(problem.kind()).stream()
+        .filter(kind -> excusesAny() && affecting(subject).anyMatch(one -> allows(kind, one)))
+        .findFirst()
+        .filter(_ -> reportsOn(subject).noneMatch(this::showsFault));
   }
 
   private static List<Kind> causesOf(Problem.Kind problem) {
@@ -96,30 +94,32 @@ final class RoutineAllowance {
 
   /** The subject itself, the VMs that use it, and the nodes that report it. */
   private Stream<Problem.Subject> affecting(Problem.Subject subject) {
+    Stream<Problem.Subject> vms =
+        subject instanceof Problem.Disk(String resource)
+            ? observed.replication().vmsOf(resource).stream().map(Problem.Vm::new)
+            : Stream.empty();
+    return Stream.concat(
+        Stream.concat(Stream.of(subject), vms),
+        reportsOn(subject).map(report -> new Problem.Node(report.node())));
+  }
+
+  private Stream<NodeReport> reportsOn(Problem.Subject subject) {
     Replication replication = observed.replication();
-    Stream<Problem.Subject> others =
+    Stream<String> resources =
         switch (subject) {
-          case Problem.Disk(String resource) ->
-              Stream.concat(
-                  replication.vmsOf(resource).stream().map(Problem.Vm::new), nodesOf(resource));
+          case Problem.Disk(String resource) -> Stream.of(resource);
           case Problem.Vm(String vm) ->
               replication.volumes().stream()
                   .filter(volume -> volume.vm().equals(vm))
-                  .flatMap(volume -> volume.resource().stream())
-                  .flatMap(this::nodesOf);
+                  .flatMap(volume -> volume.resource().stream());
           case Problem.Node _ -> Stream.empty();
         };
-    return Stream.concat(Stream.of(subject), others);
-  }
-
-  private Stream<Problem.Subject> nodesOf(String resource) {
-    return observed.replication().reportsOf(resource).stream()
-        .map(report -> new Problem.Node(report.node()));
+    return resources.flatMap(resource -> replication.reportsOf(resource).stream());
   }
 
   private List<Replication.Host> silentHosts() {
     return observed.replication().reports().stream()
-        .filter(report -> !isCurrent(report) && (report.hasDisk() || report.isInUse()))
+        .filter(this::isMissed)
         .map(report -> new Replication.Host(report.cluster(), report.node(), report.heartbeat()))
         .distinct()
         .toList();
@@ -135,17 +135,21 @@ final class RoutineAllowance {
         : Optional.empty();
   }
 
-  private static RoutineTask restart(Replication.Host host) {
-    return new RoutineTask(Kind.AGENT_RESTART, new Problem.Node(host.node()));
+  private static RoutineTask restart(String node) {
+    return new RoutineTask(Kind.AGENT_RESTART, new Problem.Node(node));
+  }
+
+  private boolean isMissed(NodeReport report) {
+    return !isCurrent(report) && (report.hasDisk() || report.isInUse());
+  }
+
+  private boolean showsFault(NodeReport report) {
+    return isCurrent(report)
+        ? isBroken(report)
+        : isMissed(report) && !ends.containsKey(restart(report.node()));
   }
 
   /** No routine work costs a replica its disk, its quorum or its link to another replica. */
-  private boolean hasBrokenReplica() {
-    return observed.replication().reports().stream()
-        .filter(this::isCurrent)
-        .anyMatch(this::isBroken);
-  }
-
   private boolean isBroken(NodeReport report) {
     List<NodeReport> replicas = observed.replication().reportsOf(report.state().resource());
     return report.state().volumes().stream()

@@ -4,7 +4,6 @@ import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.Problem;
-import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.network.ReachableCondition;
 import io.siterecovery.failover.core.group.power.StuckVms;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -39,8 +38,8 @@ record UnexcusedStatus(
     ReadinessConditions readiness,
     Function<ClusterId, ObservedGroup> requested) {
 
-  ProtectionGroupStatus of(ProtectionGroupStatus status, ReplicationHealth replication) {
-    Health health = replication.without(excused).verdict();
+  ProtectionGroupStatus of(ProtectionGroupStatus status, Health verdict) {
+    Health health = verdict.afterwards();
     Map<String, Condition> conditions = new LinkedHashMap<>();
     Stream.concat(items(status.conditions()), conditions(health).stream())
         .forEach(condition -> conditions.put(condition.type(), condition));
