@@ -23,7 +23,7 @@ final class Transitions {
 
   private static final long SEED = 1;
   private static final int REQUESTS = 25_000;
-  private static final int STEPS = 100_000;
+  private static final int STEPS = 200_000;
   private static final String DEPLOYMENT = "prod";
 
   /** Reflection is slow, and the first inputs show whether a field varies. */
