@@ -71,7 +71,7 @@ final class Disaster extends ScheduledActions {
     this.network = network;
     this.edited = edited;
     this.oneHost = wanted.contains(FaultKind.HALF);
-    this.lost = wanted.contains(FaultKind.MIDWAY) && !oneHost ? other(home()) : home();
+    this.lost = lostSite(wanted);
     this.left = other(lost);
     this.at = random.between(SOUND * EventQueue.SECOND, until);
   }
@@ -82,13 +82,19 @@ final class Disaster extends ScheduledActions {
     for (FaultKind fault : List.of(FaultKind.HOSTS, FaultKind.MODULES, FaultKind.CABLES)) {
       hurt += wanted.contains(fault) ? 1 : 0;
     }
-    Layout wide = hurt == 0 ? drawn : drawn.wide(other(home()), 1 + hurt);
+    Layout wide = hurt == 0 ? drawn : drawn.wide(other(lostSite(wanted)), 1 + hurt);
     return wanted.contains(FaultKind.CABLES) ? wide.withMajority() : wide;
   }
 
   /** The site where groups run at the beginning. Most of them are still there. */
   private static String home() {
     return World.EAST;
+  }
+
+  private static String lostSite(Set<FaultKind> wanted) {
+    return wanted.contains(FaultKind.MIDWAY) && !wanted.contains(FaultKind.HALF)
+        ? other(home())
+        : home();
   }
 
   private static String other(String site) {
@@ -152,6 +158,20 @@ final class Disaster extends ScheduledActions {
     return hasStruck;
   }
 
+  /** A node that was Primary comes up with no peer left, and keeps its start-up taint. */
+  private void rebootSurvivor() {
+    world
+        .kubeVirt(left)
+        .guests()
+        .filter(Guest::isRunning)
+        .map(Guest::node)
+        .findFirst()
+        .ifPresent(node -> {
+          world.hosts().power(node, false);
+          later(5, () -> world.hosts().power(node, true));
+        });
+  }
+
   private void strikeMidway(Runnable struck) {
     Group group = anyGroup();
     String namespace = "dr-" + group.deployment();
@@ -172,6 +192,9 @@ final class Disaster extends ScheduledActions {
                     .toList();
             at = events.micros();
             strike(oneHost && !used.isEmpty() ? used : world.layout().nodes(lost), struck);
+            if (wanted.contains(FaultKind.HOSTS) && !oneHost) {
+              rebootSurvivor();
+            }
           }
         };
     quorum.listen(change -> {

@@ -130,7 +130,8 @@ public enum FaultKind {
   OPERATOR,
   /**
    * The loss of a rescue strikes during a failover: the target, just after ownership has moved to
-   * it, or with {@link #HALF} the node of a VM that is stopping.
+   * it, or with {@link #HALF} the node of a VM that is stopping. With {@link #HOSTS}, a surviving
+   * node also reboots.
    */
   MIDWAY;
 

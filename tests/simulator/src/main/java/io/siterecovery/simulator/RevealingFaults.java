@@ -20,6 +20,7 @@ final class RevealingFaults {
           entry("words-without-module", EnumSet.of(FaultKind.MODULES)),
           entry("consistent-is-outdated", EnumSet.of(FaultKind.CONSISTENT)),
           entry("dead-host-is-waited-for", EnumSet.of(FaultKind.HALF)),
+          entry("retry-at-lost-site", EnumSet.of(FaultKind.MIDWAY)),
           entry("all-or-none", EnumSet.of(FaultKind.NAMES, FaultKind.COPIES)),
           entry("one-stray-ends-all", EnumSet.of(FaultKind.NAMESPACES)),
           entry("dry-run-asks-less", EnumSet.of(FaultKind.COPIES)),

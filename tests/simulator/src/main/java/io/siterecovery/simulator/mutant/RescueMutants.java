@@ -13,8 +13,10 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.failover.AcceptedFailover;
+import io.siterecovery.failover.core.failover.Decision;
 import io.siterecovery.failover.core.failover.FailoverRequest;
 import io.siterecovery.failover.core.failover.FailoverState;
+import io.siterecovery.failover.core.failover.FailoverState.Active;
 import io.siterecovery.failover.core.failover.FailoverState.Closing;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
@@ -25,6 +27,7 @@ import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
+import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.group.GroupDecision;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -32,6 +35,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
@@ -40,6 +44,7 @@ import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.simulator.control.Bugs;
+import io.siterecovery.simulator.mutant.AlteredDecisions.Step;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +64,10 @@ final class RescueMutants {
 
   static List<Mutant> all() {
     return List.of(
+        Mutant.stepping(
+            "retry-at-lost-site",
+            "a failover advises a retry at a target that is down",
+            RescueMutants::withoutAdvice),
         Mutant.deciding(
             "last-words-count",
             "the last report of a dead host is treated as current",
@@ -341,6 +350,15 @@ final class RescueMutants {
           ? Future.succeededFuture()
           : super.deleteUnchanged(kind, namespace, name, resourceVersion);
     }
+  }
+
+  private static Decision withoutAdvice(Step original, Active state, Observation observed) {
+    Decision decision = original.decide(state, observed);
+    return decision.next() instanceof FailoverState.Failed failed
+            && failed.why().cause() instanceof FailureCause.SiteDown down
+        ? AlteredDecisions.decision(
+            new FailoverState.Failed(new Refusal(down.cause()), failed.rolledBack()))
+        : decision;
   }
 
   private RescueMutants() {}
