@@ -1480,6 +1480,9 @@ components:
         credentialRejected:
           type: "boolean"
           description: "True if the API server is unreachable only because it rejects the control plane's credential; otherwise absent"
+        clockAheadSeconds:
+          type: "integer"
+          description: "How far the API server's clock is ahead of the quorum cluster's; absent if they agree"
     io.siterecovery.drbd-resource.routed.v1:
       title: "io.siterecovery.drbd-resource.routed.v1"
       type: "object"

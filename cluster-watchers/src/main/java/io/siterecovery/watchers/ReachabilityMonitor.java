@@ -40,6 +40,7 @@ final class ReachabilityMonitor {
   private String failure = "not probed yet";
   private String missing = "";
   private boolean rejected;
+  private @Nullable Long clockAheadSeconds;
   private long probes;
   private boolean probing;
   private volatile boolean doubt;
@@ -65,6 +66,7 @@ final class ReachabilityMonitor {
     this.since = before == null ? tenant.clock().instant() : before.since();
     this.reachable = before == null ? Optional.empty() : Optional.of(before.reachable());
     this.rejected = before != null && Boolean.TRUE.equals(before.credentialRejected());
+    this.clockAheadSeconds = before == null ? null : before.clockAheadSeconds();
   }
 
   /** Withdraws the completeness that an earlier run published, then starts to probe. */
@@ -100,6 +102,7 @@ final class ReachabilityMonitor {
   void completeness(boolean now, String missing) {
     this.missing = missing;
     complete = now;
+    compareClocks();
     publish();
   }
 
@@ -189,6 +192,7 @@ final class ReachabilityMonitor {
     rejected = rejection.isPresent();
     probed = true;
     failure = error;
+    compareClocks();
     if (!fact().equals(published)) {
       publish();
     }
@@ -208,7 +212,18 @@ final class ReachabilityMonitor {
         since,
         cluster.siteId().orElse(""),
         failure.isEmpty() ? missing : failure,
-        rejected ? true : null);
+        rejected ? true : null,
+        clockAheadSeconds);
+  }
+
+  /** The client knows the server's time once it has listed. A lost site keeps its last value. */
+  private void compareClocks() {
+    if (complete) {
+      clockAheadSeconds =
+          ReachabilityFact.clockAheadSeconds(
+              clockAheadSeconds,
+              Duration.between(tenant.clock().instant(), cluster.clock().instant()));
+    }
   }
 
   private static String message(Throwable failure) {

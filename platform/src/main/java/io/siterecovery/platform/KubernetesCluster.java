@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ResourceKind;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,9 @@ public abstract class KubernetesCluster implements KubernetesApi, AutoCloseable 
       AddressRules addresses) {
     return Installed.FACTORY.connect(vertx, name, kubeconfig, deadline, expectedUid, addresses);
   }
+
+  /** The API server's time, as of its responses to this client's calls. */
+  public abstract Clock clock();
 
   /** First 12 characters of the UID of kube-system; empty until known. */
   public abstract Optional<String> siteId();

@@ -9,7 +9,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
-import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -36,7 +35,8 @@ record NodeRoutes(SiteLogins sites) {
                 .formatted(name));
       }
       if (!OutOfService.isMarked(node)) {
-        new OutOfServiceCheck(name, login.site(), wanted -> get(login, wanted), Instant.now())
+        new OutOfServiceCheck(
+                name, login.site(), wanted -> get(login, wanted), sites.calls().clock().instant())
             .refusal(failedOver)
             .ifPresent(why -> {
               throw new RequestRefused(409, "The VMs were not restarted: " + why);

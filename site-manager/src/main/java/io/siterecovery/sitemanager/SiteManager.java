@@ -18,7 +18,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +48,7 @@ final class SiteManager extends VerticleBase {
 
   private final SiteManagerSettings settings;
   private final Sessions sessions = new Sessions();
-  private final Clock clock = Clock.systemUTC();
+
   private final Cache<String, Preflight> preflights =
       Caffeine.newBuilder()
           .maximumSize(MAX_PREFLIGHTS)
@@ -103,8 +102,8 @@ final class SiteManager extends VerticleBase {
 
   private void routeDeployments(Router router, UserClient calls) {
     AccessReviews access = new AccessReviews(calls);
-    FeedRoutes feeds = new FeedRoutes(vertx, calls, sessions, clock);
-    ActionRoutes actions = new ActionRoutes(calls, clock);
+    FeedRoutes feeds = new FeedRoutes(vertx, calls, sessions, calls.clock());
+    ActionRoutes actions = new ActionRoutes(calls, calls.clock());
     SiteLogins sites = new SiteLogins(calls, access);
     ObjectRoutes objects = new ObjectRoutes(calls, access, sites);
     OnboardingRoutes onboarding = new OnboardingRoutes(calls, access);
@@ -226,7 +225,7 @@ final class SiteManager extends VerticleBase {
             .put("verified", session.name().isPresent())
             .put("deployments", names)
             .put("version", Release.VERSION)
-            .put("now", System.currentTimeMillis())
+            .put("now", calls.clock().millis())
             .put("mayOnboard", new AccessReviews(calls).mayOnboard(session)));
   }
 
@@ -249,12 +248,12 @@ final class SiteManager extends VerticleBase {
     Preflight known = preflights.getIfPresent(name);
     boolean fresh = "true".equals(context.request().getParam("fresh"));
     if (known != null && known.clusters().equals(clusters) && !fresh) {
-      Exchanges.json(context, 200, known.shown(clock.millis()));
+      Exchanges.json(context, 200, known.shown(calls.clock().millis()));
       return;
     }
     String path = "/deployments/" + name + "/preflight";
     JsonObject result = calls.slowApi(session.token(), HttpMethod.GET, path, null).orRefuse();
-    Preflight found = new Preflight(clock.millis(), clusters, result);
+    Preflight found = new Preflight(calls.clock().millis(), clusters, result);
     preflights.put(name, found);
     Exchanges.json(context, 200, found.shown(found.at()));
   }

@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.common.RetryAfter;
 import io.siterecovery.model.SecretText;
+import io.siterecovery.platform.ApiServerClock;
 import io.siterecovery.platform.Kubeconfig;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -21,11 +22,12 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import java.net.URI;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +86,7 @@ final class UserClient {
   private final Vertx vertx;
   private final Server api;
   private final Server quorum;
+  private final ApiServerClock clock = new ApiServerClock();
   private final Map<String, Server> sites = new HashMap<>();
 
   UserClient(Vertx vertx, SiteManagerSettings settings) {
@@ -152,6 +155,11 @@ final class UserClient {
     return api(token, HttpMethod.GET, "/deployments/" + name, null).orRefuse();
   }
 
+  /** The quorum cluster's time, by which the control plane writes every status. */
+  Clock clock() {
+    return clock;
+  }
+
   boolean knowsSite(String clusterId) {
     return sites.containsKey(clusterId);
   }
@@ -196,7 +204,7 @@ final class UserClient {
             ? "application/merge-patch+json"
             : "application/json";
     RequestOptions options = request(server, token, method, path).setTimeout(timeoutMs);
-    return attempt(() -> server.client().request(options), type, body, MAX_ATTEMPTS)
+    return attempt(server, options, type, body, MAX_ATTEMPTS)
         .otherwise(e ->
             new Response(
                 0,
@@ -209,17 +217,23 @@ final class UserClient {
    * body is read on the request's context, or it could arrive before it has a reader.
    */
   private Future<Response> attempt(
-      Supplier<Future<HttpClientRequest>> open, String type, @Nullable JsonObject body, int left) {
-    return open.get()
+      Server server, RequestOptions options, String type, @Nullable JsonObject body, int left) {
+    Consumer<@Nullable String> responded = clock.request();
+    return server
+        .client()
+        .request(options)
         .compose(request ->
             send(request, type, body)
                 .compose(head -> {
+                  if (server.equals(quorum)) {
+                    responded.accept(head.getHeader("Date"));
+                  }
                   int status = head.statusCode();
                   Duration pause = RetryAfter.of(status, head.getHeader("Retry-After"));
                   return status == RetryAfter.TOO_MANY_REQUESTS && left > 1
                       ? vertx
                           .timer(Math.max(1, pause.toMillis()))
-                          .compose(_ -> attempt(open, type, body, left - 1))
+                          .compose(_ -> attempt(server, options, type, body, left - 1))
                       : head.body().map(text -> new Response(status, json(text)));
                 }));
   }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace of the group and of the PVC that is bound to the resource
  * @param operation uid of the Failover, or id of the approval
  * @param epoch of the group's ownership
+ * @param expiresAt by the node's clock
  * @param confirmedBy the user who confirmed the action; absent if it needs no confirmation
  */
 public record DrbdActionRequest(

@@ -149,7 +149,7 @@ public final class DrbdRequests {
     if (!isSame) {
       return startAttempt(command, origin, observed, MIN_BACKOFF);
     }
-    Instant ended = last.endedAt == null ? last.request.expiresAt() : last.endedAt;
+    Instant ended = last.endedAt == null ? last.request.issuedAt().plus(VALID_FOR) : last.endedAt;
     if (now.isAfter(ended.plus(last.backoff))) {
       Duration doubled = last.backoff.multipliedBy(2);
       return startAttempt(
@@ -172,7 +172,7 @@ public final class DrbdRequests {
         && request.action().is(DrbdAction.REGAIN_QUORUM)
         && command.action().equals(Optional.of(DrbdAction.DEMOTE))
         && request.incarnation().equals(command.replica().state().incarnation())
-        && now.isBefore(request.expiresAt());
+        && now.isBefore(request.issuedAt().plus(VALID_FOR));
   }
 
   private static boolean isSame(Attempt last, DrbdCommand command, ActionOrigin origin) {
@@ -204,7 +204,7 @@ public final class DrbdRequests {
             epoch(observed.ownership()),
             command.expected(),
             now,
-            now.plus(VALID_FOR),
+            replica.toNodeClock(now.plus(VALID_FOR)),
             origin.confirmedBy().orElse(null));
     Attempt attempt = new Attempt(request, origin, backoff);
     send(attempt, replica.siteId(), observed);

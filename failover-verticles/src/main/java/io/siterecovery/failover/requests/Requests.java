@@ -222,7 +222,8 @@ public final class Requests implements Capability {
             request.get(),
             operation,
             fact(operation),
-            listed(ref.cluster()) && listed(FactKey.QUORUM)));
+            listed(ref.cluster()) && listed(FactKey.QUORUM),
+            view.clockAhead(ref.cluster())));
   }
 
   private Optional<CustomResourceFact> fact(ObjectRef at) {

@@ -193,8 +193,9 @@ final class SnapshotStore {
 
   private Optional<Snapshot> read(
       ClusterId site, ResourceKind kind, GenericKubernetesResource object) {
-    return SnapshotManifests.read(
-        site, kind, KubernetesJson.tree(object), services.runtime().now());
+    // The object's times are those of its site.
+    Instant now = services.runtime().now().plus(view.clockAhead(site.name()));
+    return SnapshotManifests.read(site, kind, KubernetesJson.tree(object), now);
   }
 
   private KubernetesApi api(ClusterId site) {

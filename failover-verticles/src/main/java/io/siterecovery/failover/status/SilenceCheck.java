@@ -21,12 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks Kafka whether agents whose heartbeats have expired are really silent. It asks nothing while
- * heartbeats arrive, and nothing about a site whose silence is established.
+ * Asks Kafka whether agents whose heartbeats have expired are really silent. The answers also
+ * measure Kafka's clock. After that, it asks nothing while heartbeats arrive, and nothing about a
+ * site whose silence is established.
  */
 public final class SilenceCheck implements Capability {
   private static final Logger LOG = LoggerFactory.getLogger(SilenceCheck.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /** The clock's measurement is as exact as the requests are frequent. */
+  private static final Duration MEASURING_INTERVAL = Duration.ofMillis(300);
 
   /** A single request may time out because of the overload that it is meant to detect. */
   private static final int MAX_FAILURES = 3;
@@ -66,6 +70,7 @@ public final class SilenceCheck implements Capability {
 
   private Optional<Instant> reconcile() {
     Instant now = runtime.now();
+    lag.tick(now);
     log(lag.isOverloaded(now));
     attempts.keySet().retainAll(lag.sitesInDoubt(now));
     for (String site : lag.sitesInDoubt(now)) {
@@ -80,7 +85,9 @@ public final class SilenceCheck implements Capability {
     return lag.nextExpiry()
         .filter(at -> !at.isBefore(now))
         .map(at -> at.plusMillis(1))
-        .or(() -> Optional.of(now.plus(INTERVAL)));
+        .or(() ->
+            Optional.of(
+                now.plus(lag.isMeasuring() && !overloaded ? MEASURING_INTERVAL : INTERVAL)));
   }
 
   private Optional<Instant> readEnd(String site) {

@@ -5,6 +5,7 @@ import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.testfailover.TestObservation.Writes;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.failover.view.facts.ViewLag;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -22,9 +23,6 @@ final class WriteWatch {
 
   /** The reason that DRBD reports for writes that were suspended by a command. */
   private static final String SUSPENDED_BY_USER = "user";
-
-  /** The clocks of the broker and of this process may differ by this much. */
-  private static final Duration SKEW = Duration.ofSeconds(1);
 
   private final TenantView view;
   private final GroupViews views;
@@ -80,8 +78,9 @@ final class WriteWatch {
   /** Whether the agent's state is current, as confirmed by a later heartbeat. */
   private boolean isCurrent(RoutedDrbdState report, Instant since) {
     return view.heartbeat(report.cluster(), report.state().node())
-        .filter(
-            heartbeat -> heartbeat.complete() && heartbeat.appendedAt().isAfter(since.plus(SKEW)))
+        .filter(heartbeat ->
+            heartbeat.complete()
+                && heartbeat.appendedAt().isAfter(since.plus(ViewLag.CLOCK_TOLERANCE)))
         .isPresent();
   }
 

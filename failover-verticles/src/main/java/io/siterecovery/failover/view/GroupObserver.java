@@ -275,6 +275,7 @@ final class GroupObserver {
         taints.closed(cluster),
         new Replications(view, tenant).ofReplacement(cluster),
         register.invalidEdit(cluster, group),
-        members.nodes(cluster));
+        members.nodes(cluster),
+        view.clockAhead(cluster.name()));
   }
 }

@@ -135,13 +135,20 @@ final class MemberDisks {
    */
   private PersistentVolumeClaimFact latest(
       String cluster, String namespace, String claim, PersistentVolumeClaimFact reported) {
-    return isUnreachable(cluster)
-        ? pvcsElsewhere(cluster, namespace, claim)
-            .filter(copy -> isOfALaterObject(copy.meta(), reported.meta()))
-            .filter(copy -> !leadsToAnEarlierVolume(copy, reported))
-            .findFirst()
-            .orElse(reported)
-        : reported;
+    if (!isUnreachable(cluster)) {
+      return reported;
+    }
+    Instant createdAt = view.fromClusterClock(cluster, reported.meta().createdAt());
+    return sites.stream()
+        .filter(site -> !site.equals(cluster))
+        .flatMap(site ->
+            pvcsElsewhere(cluster, namespace, claim)
+                .filter(copy ->
+                    view.fromClusterClock(site, copy.meta().createdAt()).isAfter(createdAt)))
+        .filter(copy -> isOfAnotherObject(copy.meta(), reported.meta()))
+        .filter(copy -> !leadsToAnEarlierVolume(copy, reported, createdAt))
+        .findFirst()
+        .orElse(reported);
   }
 
   /**
@@ -149,13 +156,16 @@ final class MemberDisks {
    * than the replacement, but its volume is older.
    */
   private boolean leadsToAnEarlierVolume(
-      PersistentVolumeClaimFact copy, PersistentVolumeClaimFact reported) {
+      PersistentVolumeClaimFact copy, PersistentVolumeClaimFact reported, Instant createdAt) {
     String name = copy.volumeName();
     return name != null
         && !name.equals(reported.volumeName())
         && sites.stream()
-            .flatMap(site -> volume(site, name).stream())
-            .anyMatch(pv -> pv.meta().createdAt().isBefore(reported.meta().createdAt()));
+            .flatMap(site ->
+                volume(site, name)
+                    .map(pv -> view.fromClusterClock(site, pv.meta().createdAt()))
+                    .stream())
+            .anyMatch(createdAt::isAfter);
   }
 
   private Optional<PersistentVolumeFact> volume(String cluster, String name) {
@@ -166,11 +176,9 @@ final class MemberDisks {
     return view.reachability(cluster).filter(r -> !r.reachable()).isPresent();
   }
 
-  private static boolean isOfALaterObject(ObjectMeta copy, ObjectMeta reported) {
+  private static boolean isOfAnotherObject(ObjectMeta copy, ObjectMeta reported) {
     String copyOf = copy.annotations().get(ApiGroups.COPY_OF);
-    return copyOf != null
-        && !copyOf.equals(reported.uid())
-        && copy.createdAt().isAfter(reported.createdAt());
+    return copyOf != null && !copyOf.equals(reported.uid());
   }
 
   /** PVCs of the VM's CD-ROMs that exist at only one site and are not synced. */

@@ -103,6 +103,10 @@ class GroupStatusesTest {
     listed("east", true);
     listed("west", true);
     view.lag().start(START);
+    Instant first = START.minusMillis(millis);
+    view.lag().onHeartbeats(new RoutedBeats("west", "id", Map.of()), first);
+    view.lag().endsAt("id", 0, first, first);
+    view.lag().endsAt("id", 1, first, first);
 
     for (int second = 0; second < 30; second++) {
       Instant now = START.plusSeconds(second);

@@ -28,9 +28,11 @@ import org.junit.jupiter.api.Test;
 class SilenceCheckTest {
   private final ManualTime time = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
   private final ViewLag lag = new TenantView(_ -> {}).lag();
-  private Supplier<Future<Long>> end = () -> Future.succeededFuture(1L);
+  private long offset;
+  private Supplier<Future<Long>> end = () -> Future.succeededFuture(offset);
   private Optional<KafkaOutage> outage = Optional.empty();
   private int requests;
+  private Instant measuredAt = Instant.EPOCH;
 
   @BeforeEach
   void start() {
@@ -43,6 +45,13 @@ class SilenceCheckTest {
     hear();
     new SilenceCheck(new TenantRuntime(ports, time, new Random(1)), lag, kafka)
         .changed(ChangeBatch.EVERYTHING);
+    for (int i = 0; i < 3; i++) {
+      time.pass(Duration.ofSeconds(1));
+      hear();
+    }
+    assertThat(lag.isMeasuring()).isFalse();
+    requests = 0;
+    measuredAt = time.instant();
   }
 
   @Test
@@ -55,7 +64,7 @@ class SilenceCheckTest {
 
     time.pass(Duration.ofHours(1));
     assertThat(requests).isOne();
-    assertThat(lag.lostSince(Instant.EPOCH, time.instant())).hasMillis(1);
+    assertThat(lag.lostSince(measuredAt, time.instant())).hasMillis(1);
   }
 
   @Test
@@ -92,7 +101,7 @@ class SilenceCheckTest {
   }
 
   private void hear() {
-    RoutedBeat heartbeat = new RoutedBeat(0, time.instant(), "run", 1, true, null);
+    RoutedBeat heartbeat = new RoutedBeat(offset++, time.instant(), "run", 1, true, null);
     lag.onHeartbeats(
         new RoutedBeats("west", "0123456789ab", Map.of("a", heartbeat)), time.instant());
   }

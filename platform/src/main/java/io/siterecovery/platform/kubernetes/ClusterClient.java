@@ -34,6 +34,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -125,6 +126,11 @@ final class ClusterClient extends KubernetesCluster {
   @Override
   public String toString() {
     return name;
+  }
+
+  @Override
+  public Clock clock() {
+    return connection.clock();
   }
 
   @Override

@@ -42,7 +42,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -65,6 +64,8 @@ public final class ControlPlane {
 
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
 
+  private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(10);
+
   private final Configuration configuration;
   private final ClusterClients clients = new ClusterClients();
   private final List<ServiceModule> modules;
@@ -72,7 +73,6 @@ public final class ControlPlane {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final String instanceId = hostName() + "-" + UUID.randomUUID().toString().substring(0, 8);
   private final AtomicLong starts = new AtomicLong();
-  private final Clock clock = Clock.systemUTC();
 
   /**
    * Metrics of Vert.x that are recorded many times per event. Recording them would cost more than
@@ -163,6 +163,8 @@ public final class ControlPlane {
         Map.of(),
         () -> Meters.values(metrics, Metric.CREDENTIAL_AGE).max().orElse(0));
     quorum.platform().identify();
+    // Any response sets the clock. The first is the list of tenants, before any of them starts.
+    vertx.setPeriodic(CLOCK_INTERVAL.toMillis(), _ -> quorum.platform().read("/version"));
     tenantsContext.runOnContext(now -> tenants.start());
     tenantsContext.runOnContext(now -> outageTenants.start());
     membership.start();
@@ -254,7 +256,7 @@ public final class ControlPlane {
           // The same tenant may be running twice, and its meters must not replace each other.
           forKafkaOutage ? new SimpleMeterRegistry() : metrics,
           configuration,
-          clock,
+          ControlPlane.this.quorum.platform().clock(),
           clients.services(vertx, addresses.granting(tenant.granted())));
     }
 

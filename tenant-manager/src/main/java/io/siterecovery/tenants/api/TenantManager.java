@@ -79,7 +79,7 @@ public final class TenantManager extends VerticleBase {
   private final boolean issuesCertificates;
   private final PrometheusMeterRegistry metrics =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final Clock clock = Clock.systemUTC();
+
   private final Deque<Runnable> stopActions = new ArrayDeque<>();
 
   private TenantManager(
@@ -134,6 +134,7 @@ public final class TenantManager extends VerticleBase {
         KubernetesCluster.of(
             vertx, FactKey.QUORUM, quorumKubeconfig, configuration.kubernetesDeadline(), null);
     stopActions.push(quorum::close);
+    Clock clock = quorum.clock();
     KafkaEvents kafka = new KafkaEvents(vertx, configuration.kafka(), metrics);
     stopActions.push(kafka::close);
     DeletionEvents deletions =
@@ -152,7 +153,7 @@ public final class TenantManager extends VerticleBase {
         new ClusterChecks(
             quorumCluster,
             inspection,
-            new AgentHeartbeats(kafka.reader()),
+            new AgentHeartbeats(kafka.reader(), clock),
             AddressRules.of(configuration, quorumKubeconfig),
             clock);
     stopActions.push(access::close);

@@ -9,6 +9,9 @@ import io.siterecovery.platform.Subscription;
 import io.siterecovery.tenants.core.InspectionResult.Agent;
 import io.vertx.core.Future;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -21,7 +24,10 @@ class AgentHeartbeatsTest {
   @Test
   void a_topic_that_is_not_read_in_time_yields_no_heartbeats() {
     Subscription late = new Reading(Future.failedFuture(new TimeoutException("late")));
-    assertThat(new AgentHeartbeats((topic, tenant, handler) -> late).at("a-site")).isEmpty();
+    assertThat(
+            new AgentHeartbeats((topic, tenant, handler) -> late, InstantSource.system())
+                .at("a-site"))
+        .isEmpty();
   }
 
   @ParameterizedTest
@@ -42,9 +48,35 @@ class AgentHeartbeatsTest {
           handler.handle(new ReceivedEvent(topic, "n1", 0, Instant.EPOCH, heartbeat, Map.of(), 0));
           return new Reading(Future.succeededFuture());
         };
-    assertThat(new AgentHeartbeats(reader).at("0123456789ab"))
+    assertThat(new AgentHeartbeats(reader, InstantSource.fixed(Instant.EPOCH)).at("0123456789ab"))
         .extracting(Agent::drbd)
         .containsExactly(drbd);
+  }
+
+  @Test
+  void a_heartbeat_after_the_end_of_the_topic_is_new_whatever_the_clock_of_kafka_says() {
+    Instant now = Instant.EPOCH.plusSeconds(600);
+    AgentBeat heartbeat =
+        new AgentBeat(
+            "n1", "run", 0, false, Instant.EPOCH, Map.of(), null, null, null, null, null, null);
+    List<Runnable> agent = new ArrayList<>();
+    EventReader reader =
+        (topic, _, handler) -> {
+          agent.add(() ->
+              handler.handle(
+                  new ReceivedEvent(topic, "n1", 0, Instant.EPOCH, heartbeat, Map.of(), 0)));
+          agent.forEach(Runnable::run);
+          return new Reading(Future.succeededFuture());
+        };
+    // The clock is first read once the topic has been read to its end.
+    InstantSource clock =
+        () -> {
+          agent.forEach(Runnable::run);
+          return now;
+        };
+    assertThat(new AgentHeartbeats(reader, clock).at("0123456789ab"))
+        .extracting(Agent::lastHeartbeat)
+        .containsExactly(now);
   }
 
   private record Reading(Future<Void> caughtUp) implements Subscription {

@@ -102,7 +102,7 @@ final class FaultInjector implements WriteInterceptor {
       world.hosts().agents().breakDown();
     }
     if (has(FaultKind.CLOCKS)) {
-      processes.clocksOff(random.of(List.of(200 * EventQueue.MILLI, 2 * SECOND)));
+      processes.clocksOff(random.of(List.of(40 * SECOND, 900 * SECOND)));
     }
     every(FaultKind.OUTAGES, 25, this::outage);
     every(FaultKind.WATCHES, 8, () -> processes.breakSomeWatch());

@@ -22,7 +22,7 @@ public enum FaultKind {
   CRASHES,
   /** Processes are paused at any point, and resume after others have taken over. */
   PAUSES,
-  /** Clocks differ by seconds and run at different rates. */
+  /** Clocks differ by up to minutes, and the control plane's run at different rates. */
   CLOCKS,
   /** The replication network between the sites is cut. */
   REPLICATION,

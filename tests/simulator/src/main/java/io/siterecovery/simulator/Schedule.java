@@ -10,6 +10,7 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.oracle.Oracle;
 import io.siterecovery.simulator.oracle.Violation;
+import io.siterecovery.simulator.world.Clocks;
 import io.siterecovery.simulator.world.Evictions;
 import io.siterecovery.simulator.world.Layout;
 import io.siterecovery.simulator.world.Quirk;
@@ -96,7 +97,11 @@ public final class Schedule {
     chaosEnds = (chaos + (layout.automatic() && lost ? TIME_TO_RESPOND : 0)) * SECOND;
     trace.log("", () -> "seed " + seed + ": " + wanted + " until " + chaosEnds / SECOND + " s");
     trace.log("", () -> layout.toString());
-    world = new World(layout, events, random.fork(), trace);
+    Clocks clocks =
+        wanted.contains(FaultKind.CLOCKS)
+            ? Clocks.differing(events, seed)
+            : Clocks.agreeing(events);
+    world = new World(layout, clocks, events, random.fork(), trace);
     world.hosts().openAfter(bugs.longestWait());
     if (bugs.guardsOnlyTargetNode()) {
       world.servers().forEach(server -> server.admission().guardOnlyTargetNode());
@@ -340,7 +345,7 @@ public final class Schedule {
             "NoWritesWhenIdle",
             "the control plane is still writing long after everything has settled");
       }
-      oracle.end().setClockError(control.current().clockError());
+
       oracle.end().check();
       oracle.rescue().check();
       networks.ifPresent(changed -> changed.rules().checkEnd());

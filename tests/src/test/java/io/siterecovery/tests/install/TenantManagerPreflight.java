@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -62,7 +63,7 @@ record TenantManagerPreflight(Vertx vertx, String kubeconfig) {
           new ClusterChecks(
               new Quorum(quorum, new DeletionEvents(quorum, "site-recovery", clock)),
               new Inspection(vertx, DEADLINE, permissions(), clock),
-              new AgentHeartbeats((_, _, _) -> new EmptyTopic()),
+              new AgentHeartbeats((_, _, _) -> new EmptyTopic(), InstantSource.system()),
               new AddressRules(List.of(), List.<Cidr>of()),
               clock);
       TenantPolicy loopback =

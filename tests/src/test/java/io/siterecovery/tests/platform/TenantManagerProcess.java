@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -112,7 +113,7 @@ final class TenantManagerProcess implements AutoCloseable {
         new ClusterChecks(
             quorumCluster,
             new Inspection(vertx, DEADLINE, List.of(), clock),
-            new AgentHeartbeats(world.events.reader()),
+            new AgentHeartbeats(world.events.reader(), InstantSource.system()),
             new AddressRules(List.of(), List.of()),
             clock);
     steward =

@@ -15,6 +15,7 @@ import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import io.siterecovery.failover.core.proof.QuorumVotes;
+import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
@@ -48,14 +49,16 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
         ? with(
             report,
             survivor(report),
-            new Heartbeat.Received(report.state().incarnation(), now, true))
+            new Heartbeat.Received(report.state().incarnation(), now, true)
+                .withClockBehind(report.clockBehind()))
         : report;
   }
 
   private DrbdResourceState survivor(NodeReport report) {
     DrbdResourceState state = report.state();
     boolean quorum = QuorumVotes.of(report, present.reports()).survivesLossOf(lost::contains);
-    List<Peer> peers = state.peers().stream().map(p -> isCut(p) ? cut(p) : p).toList();
+    List<Peer> peers =
+        state.peers().stream().map(p -> isCut(p) ? cut(p, report.toNodeClock(now)) : p).toList();
     boolean mayPromote =
         quorum
             && !state.role().is(PRIMARY)
@@ -90,7 +93,7 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
     return lost.contains(peer.name()) && peer.connection().is(CONNECTED);
   }
 
-  private Peer cut(Peer peer) {
+  private static Peer cut(Peer peer, Instant at) {
     return new Peer(
         peer.name(),
         peer.nodeId(),
@@ -101,7 +104,7 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
         peer.protocol(),
         peer.allowTwoPrimaries(),
         false,
-        Boolean.TRUE.equals(peer.inSync()) ? now : peer.lastInSyncAt(),
+        Boolean.TRUE.equals(peer.inSync()) ? at : peer.lastInSyncAt(),
         peer.tiebreaker());
   }
 
@@ -136,6 +139,8 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
         report.node(),
         state,
         heartbeat,
-        report.acknowledgedOffset());
+        report.acknowledgedOffset(),
+        report.reportedAt(),
+        AgentActions.MANUAL);
   }
 }

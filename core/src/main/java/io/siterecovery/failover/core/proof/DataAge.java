@@ -148,7 +148,8 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
    * remembers when the Outdated one was last in sync, its report is the latest possible time.
    */
   boolean isAsRecent(NodeReport one, NodeReport outdated) {
-    Instant atLatest = lastInSync(outdated).orElse(outdated.state().observedAt());
+    Instant atLatest =
+        lastInSync(outdated).orElse(outdated.fromNodeClock(outdated.state().observedAt()));
     return isOlder(outdated, one)
         || lastInSync(one).filter(at -> !at.plus(NOTICED_WITHIN).isBefore(atLatest)).isPresent();
   }
@@ -224,7 +225,7 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
   /** When the peer last had all data of the reporting node; empty if that is not known. */
   static Stream<Instant> lastInSync(NodeReport report, Peer peer) {
     if (!Boolean.TRUE.equals(peer.inSync())) {
-      return Stream.ofNullable(peer.lastInSyncAt());
+      return Stream.ofNullable(peer.lastInSyncAt()).map(report::fromNodeClock);
     }
     return report.heartbeat() instanceof Heartbeat.Received heartbeat
         ? Stream.of(heartbeat.appendedAt())

@@ -8,6 +8,7 @@ import io.siterecovery.events.drbd.DrbdResourceState;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Word;
 import io.siterecovery.failover.core.proof.ReplicaProblems.Problem;
+import io.siterecovery.failover.core.replication.AgentActions;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
@@ -105,6 +106,8 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
             sure,
             state.peers()),
         report.heartbeat(),
-        report.acknowledgedOffset());
+        report.acknowledgedOffset(),
+        report.reportedAt(),
+        AgentActions.MANUAL);
   }
 }

@@ -67,8 +67,9 @@ public record Divergence(NodeReport loser, Peer toWinner, Peer toLoser) {
 
   /** A time before the first diverged write. DRBD notices a dead link only after a timeout. */
   public Optional<Instant> since() {
-    return Stream.of(toWinner, toLoser)
-        .flatMap(peer -> Stream.ofNullable(peer.lastInSyncAt()))
+    return Stream.concat(
+            Stream.ofNullable(toWinner.lastInSyncAt()).map(loser::fromNodeClock),
+            Stream.ofNullable(toLoser.lastInSyncAt()))
         .min(Instant::compareTo)
         .map(noticed -> noticed.minus(Links.NOTICED_WITHIN));
   }

@@ -51,4 +51,9 @@ public enum Freshness {
   public Instant until(Instant lastReport) {
     return lastReport.plus(maxAge);
   }
+
+  /** The latest time of a heartbeat that no longer counts at this time. */
+  public Instant justExpiredAt(Instant now) {
+    return now.minus(maxAge).minusMillis(1);
+  }
 }

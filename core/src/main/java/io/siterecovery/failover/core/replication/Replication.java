@@ -182,7 +182,7 @@ public record Replication(
       return time.minus(clockBehind());
     }
 
-    private Duration clockBehind() {
+    public Duration clockBehind() {
       return heartbeat instanceof Heartbeat.Received last ? last.clockBehind() : Duration.ZERO;
     }
 

@@ -4,6 +4,7 @@ import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.failover.core.failover.FailoverTimeouts;
 import io.siterecovery.model.ApiGroups;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Map;
@@ -16,10 +17,15 @@ import java.util.TreeMap;
  */
 public final class InheritedRequest {
 
-  /** Annotations of a Failover that is created from another one. */
-  static Map<String, String> from(CustomResourceFact original, Map<String, String> marks) {
+  /**
+   * Annotations of a Failover that is created from another one.
+   *
+   * @param clockAhead how far the clock of the original's cluster is ahead of the copy's
+   */
+  static Map<String, String> from(
+      CustomResourceFact original, Duration clockAhead, Map<String, String> marks) {
     Map<String, String> all = new TreeMap<>(marks);
-    all.put(ApiGroups.ORDERED_AT, requestedAt(original.meta()).toString());
+    all.put(ApiGroups.ORDERED_AT, requestedAt(original.meta()).minus(clockAhead).toString());
     for (String limit : FailoverTimeouts.NAMES) {
       String value = original.meta().annotations().get(ApiGroups.PREFIX + limit);
       if (value != null) {

@@ -9,6 +9,7 @@ import io.siterecovery.failover.core.refusal.RequestCause;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.crd.Names;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -123,13 +124,16 @@ public final class RequestPolicy {
    * Decides for a Failover on a workload cluster and the operation that was created from it in
    * {@code dr-<d>}. The operation is cancelled if the Failover is deleted or its {@code cancel} is
    * set, and released if its {@code hold} is cleared; other changes of the Failover have no effect.
+   *
+   * @param clockAhead how far the workload cluster's clock is ahead of the quorum cluster's
    */
   public static Step request(
       ObjectRef requestRef,
       CustomResourceFact request,
       ObjectRef operationRef,
       Optional<CustomResourceFact> operation,
-      boolean listed) {
+      boolean listed,
+      Duration clockAhead) {
     if (!listed) {
       return new Step.Nothing();
     }
@@ -147,7 +151,7 @@ public final class RequestPolicy {
           : new Step.Nothing();
     }
     if (operation.isEmpty()) {
-      return followed(requestRef, request, operationRef);
+      return followed(requestRef, request, operationRef, clockAhead);
     }
     if (ours.isEmpty()) {
       if (hasEnded(request) && hasFinalizer(request)) {
@@ -188,7 +192,10 @@ public final class RequestPolicy {
 
   /** Decides for a request that has no operation, or has none any more. */
   private static Step followed(
-      ObjectRef requestRef, CustomResourceFact request, ObjectRef operationRef) {
+      ObjectRef requestRef,
+      CustomResourceFact request,
+      ObjectRef operationRef,
+      Duration clockAhead) {
     if (hasEnded(request)) {
       return hasFinalizer(request)
           ? new Step.RemoveFinalizer(requestRef, request)
@@ -223,6 +230,7 @@ public final class RequestPolicy {
         request.spec(),
         InheritedRequest.from(
             request,
+            clockAhead,
             Map.of(
                 ApiGroups.ORIGIN,
                 requestRef.cluster() + "/" + requestRef.namespace() + "/" + requestRef.name(),
@@ -258,7 +266,7 @@ public final class RequestPolicy {
             FOLLOWS_GENERATION,
             Long.toString(alias.meta().generation()));
     return twinRef.kind().equals(ResourceKind.FAILOVER)
-        ? InheritedRequest.from(alias, marks)
+        ? InheritedRequest.from(alias, Duration.ZERO, marks)
         : marks;
   }
 

@@ -359,7 +359,8 @@ public abstract class GroupScene {
           Set.of(),
           Optional.empty(),
           specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))),
-          nodes);
+          nodes,
+          Duration.ZERO);
     }
 
     private Map<String, String> fenceOf(FencingToken token) {

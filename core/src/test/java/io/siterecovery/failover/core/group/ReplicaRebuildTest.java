@@ -30,6 +30,7 @@ import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ResourceJson;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -195,7 +196,8 @@ class ReplicaRebuildTest extends GroupScene {
             Set.of(),
             newNodes,
             Optional.empty(),
-            Nodes.UNKNOWN);
+            Nodes.UNKNOWN,
+            Duration.ZERO);
     return ReplicaRebuild.condition(
         new GroupObservation(
             observed.now(),

@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.request.RequestPolicy.ObjectRef;
 import io.siterecovery.failover.core.request.RequestPolicy.Step;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,9 @@ class RequestPolicyTest {
                   .containsEntry(ApiGroups.ORIGIN_UID, "request");
             });
     assertThat(step(request("{\"state\": \"Failed\"}"), null)).isEqualTo(new Step.Nothing());
-    assertThat(RequestPolicy.request(REQUEST, request(NONE), OPERATION, Optional.empty(), false))
+    assertThat(
+            RequestPolicy.request(
+                REQUEST, request(NONE), OPERATION, Optional.empty(), false, Duration.ZERO))
         .isEqualTo(new Step.Nothing());
   }
 
@@ -122,7 +125,8 @@ class RequestPolicyTest {
             OPERATION.namespace(),
             REQUEST.cluster() + "." + REQUEST.namespace() + "." + name),
         Optional.empty(),
-        true);
+        true,
+        Duration.ZERO);
   }
 
   @Test
@@ -206,7 +210,8 @@ class RequestPolicyTest {
   }
 
   private static Step step(CustomResourceFact request, @Nullable CustomResourceFact operation) {
-    return RequestPolicy.request(REQUEST, request, OPERATION, Optional.ofNullable(operation), true);
+    return RequestPolicy.request(
+        REQUEST, request, OPERATION, Optional.ofNullable(operation), true, Duration.ZERO);
   }
 
   private static CustomResourceFact request(String status) {

@@ -65,9 +65,8 @@ final class Heartbeats {
     return acknowledgedOffset.getOrDefault(cluster + "/" + node, -1L);
   }
 
-  /** How far a node's clock is behind Kafka's. */
-  Duration clockBehind(String cluster, String node) {
-    NodeClock clock = clocks.get(cluster + "/" + node);
-    return clock == null ? Duration.ZERO : clock.behind();
+  /** How far a node's clock is behind Kafka's; empty if its heartbeats do not say. */
+  Optional<Duration> clockBehind(String cluster, String node) {
+    return Optional.ofNullable(clocks.get(cluster + "/" + node)).flatMap(NodeClock::behind);
   }
 }

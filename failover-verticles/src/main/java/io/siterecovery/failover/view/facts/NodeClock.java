@@ -3,6 +3,7 @@ package io.siterecovery.failover.view.facts;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * heartbeat that was merely delayed changes nothing.
  */
 final class NodeClock {
-  /** Differences that are smaller are not worth changing every time that was derived. */
-  private static final Duration SLACK = Duration.ofMillis(50);
 
   /**
    * A single heartbeat cannot tell a slow clock from a delay, which is usually shorter than this.
@@ -27,8 +26,8 @@ final class NodeClock {
   /** The earliest heartbeat that no later one has acknowledged. */
   private @Nullable RoutedBeat unacknowledged;
 
-  Duration behind() {
-    return behind;
+  Optional<Duration> behind() {
+    return last == null ? Optional.empty() : Optional.of(behind);
   }
 
   /**
@@ -41,18 +40,18 @@ final class NodeClock {
     }
     Duration atMost = Duration.between(made, heartbeat.appendedAt());
     boolean refuted =
-        atMost.plus(SLACK).compareTo(behind) < 0
+        atMost.plus(BrokerClock.SLACK).compareTo(behind) < 0
             || (last == null && atMost.compareTo(USUAL_DELAY) > 0);
     RoutedBeat earlier = unacknowledged;
     Long acknowledged = heartbeat.acknowledgedOffset();
     if (earlier == null || heartbeat.offset() < earlier.offset()) {
       unacknowledged = heartbeat;
     } else if (acknowledged != null && acknowledged >= earlier.offset()) {
-      refuted |= made.plus(behind).plus(SLACK).isBefore(earlier.appendedAt());
+      refuted |= made.plus(behind).plus(BrokerClock.SLACK).isBefore(earlier.appendedAt());
       unacknowledged = heartbeat;
     }
     if (refuted) {
-      behind = atMost.abs().compareTo(SLACK) < 0 ? Duration.ZERO : atMost;
+      behind = atMost.abs().compareTo(BrokerClock.SLACK) < 0 ? Duration.ZERO : atMost;
     }
     last = heartbeat;
   }

@@ -3,9 +3,14 @@ package io.siterecovery.failover.view.facts;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.view.facts.BrokerClock.End;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>The invariant</h2>
  *
  * <p><b>An expired heartbeat counts as silence only once there is evidence that no unexpired
- * heartbeat of that agent is waiting unread.</b> The field {@code readUntil} is the latest time for
- * which there is such evidence, and it never moves back. The passing of time alone does not advance
- * it. These three things do:
+ * heartbeat of that agent is waiting unread.</b> {@code readUntil} is the latest time for which
+ * there is such evidence. The passing of time alone does not advance it. These three things do:
  *
  * <ol>
  *   <li>A heartbeat of any agent of the site arrives. The topic is ordered, so nothing that was
@@ -73,9 +77,15 @@ import org.jspecify.annotations.Nullable;
  * cannot bring the heartbeats, so ViewLag advances {@code readUntil} without evidence. A Kafka
  * outage is detected separately, and makes the status of a site unknown instead of down.
  *
- * <p>Append times come from Kafka's clock and all other times from the control plane's, and skew is
- * not corrected. If Kafka's clock is ahead, heartbeats expire that much later. If it is more than 3
- * seconds slow, they arrive expired, and their agents count as silent, not as unread.
+ * <h2>Two clocks</h2>
+ *
+ * <p>Append times come from Kafka's clock, which may differ from the control plane's by any amount.
+ * The same end offsets let {@link BrokerClock} measure the difference, and the view shows only
+ * converted times. Until there is a measurement, the age of the heartbeats is <em>unknown</em>:
+ * they count as expired, and the view is behind. That ends with a measurement, or when the agents
+ * have been silent for 3 seconds, which needs none. It begins again with a heartbeat that
+ * contradicts the measurement, because it is from the future, or from a time that was known to be
+ * silent.
  *
  * <h2>Example</h2>
  *
@@ -92,26 +102,31 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class ReadPosition {
-  /**
-   * The topic's end offset at some time between these two.
-   *
-   * @param offset of the next record
-   */
-  private record End(long offset, Instant askedAt, Instant answeredAt) {}
 
   private static final Comparator<RoutedBeat> BY_TIME =
       Comparator.comparing(RoutedBeat::appendedAt).thenComparingLong(RoutedBeat::offset);
 
+  /** Whatever the clocks say, an agent is not silent before its next heartbeat is overdue. */
+  private static final Duration OVERDUE = Duration.ofMillis(1_500);
+
+  /** An agent's last heartbeat, and when the view first had it. */
+  private record Read(RoutedBeat heartbeat, Instant at) {}
+
   private final String siteId;
-  private List<Instant> expiries = List.of();
+  private final BrokerClock clock = new BrokerClock();
+  private Map<String, Read> last = Map.of();
   private long nextOffset;
-  private Instant readUntil = Instant.EPOCH;
+
+  /** The part of {@code readUntil} that end offsets have established. */
+  private Instant quietUntil = Instant.EPOCH;
+
   private Optional<Instant> nextExpiry = Optional.empty();
 
   /** The newest heartbeat in the view, from which {@code nextOffset} was taken. */
-  private @Nullable RoutedBeat newest;
+  private @Nullable Read newest;
 
-  private Instant newestReadAt = Instant.EPOCH;
+  /** Since when the age of the heartbeats is unknown; null if it is known. */
+  private @Nullable Instant unknownSince;
 
   /** The end that the view has to reach next. Its offset is above {@code nextOffset}. */
   private @Nullable End unreached;
@@ -135,54 +150,160 @@ final class ReadPosition {
     return nextExpiry;
   }
 
-  void onHeartbeats(RoutedBeats heartbeats, Instant now) {
-    expiries =
-        heartbeats.beats().values().stream()
-            .map(heartbeat -> Freshness.PROOF.until(heartbeat.appendedAt()))
-            .toList();
-    // By time, not by offset: if Kafka loses the topic, offsets restart at 0, but each batch still
-    // has a dead node's last heartbeat with its high offset from the old topic.
-    RoutedBeat last = heartbeats.beats().values().stream().max(BY_TIME).orElse(null);
-    if (last != null && (newest == null || BY_TIME.compare(last, newest) != 0)) {
-      newest = last;
-      newestReadAt = now;
-      nextOffset = last.offset() + 1;
+  boolean isAgeUnknown() {
+    return unknownSince != null;
+  }
+
+  Optional<Duration> measured() {
+    return clock.isMeasured() ? Optional.of(clock.behind()) : Optional.empty();
+  }
+
+  /** A silent site cannot be measured, so it goes by the other one, which has the same Kafka. */
+  void assume(Duration clockBehind) {
+    if (!clock.isMeasured() && !clockBehind.equals(clock.behind())) {
+      clock.assume(clockBehind);
+      update();
     }
-    readUntil(last == null ? Instant.EPOCH : last.appendedAt());
-    advanceIfEndReached();
+  }
+
+  /** What to add to an append time to get a time of the control plane. */
+  Duration clockBehind() {
+    return newest == null || clock.isMeasured() || !isFromTheFuture(newest)
+        ? clock.behind()
+        : Duration.between(newest.heartbeat().appendedAt(), newest.at());
+  }
+
+  private boolean isFromTheFuture(Read read) {
+    return read.heartbeat()
+        .appendedAt()
+        .plus(clock.behind())
+        .isAfter(read.at().plus(BrokerClock.SLACK));
+  }
+
+  /** When an agent's last heartbeat was appended, by the control plane's clock. */
+  Instant timeOf(String node, RoutedBeat heartbeat) {
+    Instant time = heartbeat.appendedAt().plus(clockBehind());
+    Read read = last.get(node);
+    if (read != null) {
+      // Kafka's clock may have been set back since.
+      time = earlier(time, read.at().plus(BrokerClock.SLACK));
+    }
+    return unknownSince == null ? time : earlier(time, Freshness.PROOF.justExpiredAt(unknownSince));
+  }
+
+  void onHeartbeats(RoutedBeats heartbeats, Instant now) {
+    Map<String, Read> before = last;
+    last = new HashMap<>();
+    // Only those that are new: if Kafka loses the topic, or its clock is set back, each batch still
+    // has a dead node's last heartbeat with its high offset and its late time.
+    Read arrived = null;
+    for (var entry : heartbeats.beats().entrySet()) {
+      Read read = before.get(entry.getKey());
+      if (read == null || BY_TIME.compare(read.heartbeat(), entry.getValue()) != 0) {
+        read = new Read(entry.getValue(), now);
+        if (arrived == null || BY_TIME.compare(read.heartbeat(), arrived.heartbeat()) > 0) {
+          arrived = read;
+        }
+      }
+      last.put(entry.getKey(), read);
+    }
+    if (arrived != null) {
+      newest = arrived;
+      nextOffset = arrived.heartbeat().offset() + 1;
+      Instant expiry = Freshness.PROOF.until(arrived.heartbeat().appendedAt().plus(clock.behind()));
+      if (clock.isMeasured() && (isFromTheFuture(arrived) || expiry.isBefore(quietUntil))) {
+        clock.forget();
+      }
+      if (!clock.isMeasured() && unknownSince == null) {
+        unknownSince = now;
+      }
+    }
+    update();
+  }
+
+  /** The control plane's clock was set back, so nothing that was timed by it holds. */
+  void clockWasSetBack(Instant now) {
+    clock.forget();
+    last = new HashMap<>(last);
+    last.replaceAll((_, read) -> new Read(read.heartbeat(), now));
+    if (newest != null) {
+      newest = new Read(newest.heartbeat(), now);
+      unknownSince = now;
+    }
+    quietUntil = Instant.EPOCH;
+    unreached = null;
+    latest = null;
+    update();
   }
 
   void endsAt(long offset, Instant askedAt, Instant now) {
-    if (offset < nextOffset && newestReadAt.isBefore(askedAt)) {
+    if (offset < nextOffset && newest != null && newest.at().isBefore(askedAt)) {
       // The topic ends before a record that the view had read when Kafka was asked. So Kafka has
       // lost the topic, and the view has read nothing of the new one.
       nextOffset = 0;
     }
     End end = new End(offset, askedAt, now);
+    clock.add(end);
     End before = latest;
     if (before == null || before.offset() != offset) {
       latest = end;
     } else if (!Freshness.PROOF.isAlive(before.answeredAt(), askedAt)) {
       // The topic has not grown for more than 3 seconds, so any unread heartbeat has expired.
-      readUntil(askedAt);
+      quietUntil(askedAt);
     }
     if (unreached == null || offset < unreached.offset()) {
       unreached = end;
     }
-    advanceIfEndReached();
+    update();
   }
 
-  private void advanceIfEndReached() {
+  /** Catching up cannot produce any heartbeats from before this time. */
+  void unavailable(Instant now) {
+    quietUntil(now);
+    update();
+  }
+
+  private void quietUntil(Instant time) {
+    unknownSince = null;
+    if (time.isAfter(quietUntil)) {
+      quietUntil = time;
+    }
+  }
+
+  private void advanceIfEndReached(Instant lastRead) {
     if (unreached != null && unreached.offset() <= nextOffset) {
-      readUntil(unreached.askedAt());
+      Instant due = isAgeUnknown() ? Freshness.PROOF.until(lastRead) : lastRead.plus(OVERDUE);
+      if (unreached.askedAt().isAfter(due)) {
+        quietUntil(unreached.askedAt());
+      }
       unreached = null;
     }
   }
 
-  void readUntil(Instant time) {
-    if (time.isAfter(readUntil)) {
-      readUntil = time;
+  private void update() {
+    if (newest != null) {
+      clock.measure(newest.heartbeat().offset(), newest.heartbeat().appendedAt());
+      advanceIfEndReached(newest.at());
     }
-    nextExpiry = expiries.stream().filter(at -> !at.isBefore(readUntil)).min(Instant::compareTo);
+    if (clock.isMeasured() || last.isEmpty()) {
+      unknownSince = null;
+    }
+    if (unknownSince != null) {
+      nextExpiry = Optional.of(unknownSince.minusMillis(1));
+      return;
+    }
+    List<Instant> times = new ArrayList<>();
+    last.forEach((node, read) -> times.add(timeOf(node, read.heartbeat())));
+    Instant readUntil =
+        times.stream().filter(quietUntil::isBefore).max(Instant::compareTo).orElse(quietUntil);
+    nextExpiry =
+        times.stream()
+            .map(Freshness.PROOF::until)
+            .filter(at -> !at.isBefore(readUntil))
+            .min(Instant::compareTo);
+  }
+
+  private static Instant earlier(Instant one, Instant other) {
+    return one.isBefore(other) ? one : other;
   }
 }

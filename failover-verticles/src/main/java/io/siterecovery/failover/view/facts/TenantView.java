@@ -23,6 +23,7 @@ import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Facts arrive from the topics, and from responses to our own writes, which may arrive first.
  * The fact with the higher resourceVersion wins, unless the API server shows that it has lost that
  * version ({@link #rewind}). Confined to one Vert.x context.
+ *
+ * <p>Append times are stored as Kafka set them, and returned by the control plane's clock.
  */
 public final class TenantView {
 
@@ -71,7 +74,15 @@ public final class TenantView {
   public TenantView(Consumer<Change> changed) {
     this.changed = changed;
     this.network = new NetworkFacts(() -> version++, changed);
-    this.lag = new ViewLag(() -> changed.accept(new Change.HeartbeatsReceived()));
+    this.lag =
+        new ViewLag(() -> changed.accept(new Change.HeartbeatsReceived()), this::timesChanged);
+  }
+
+  private void timesChanged() {
+    version++;
+    factsVersion++;
+    disksVersion++;
+    changed.accept(new Change.Everything());
   }
 
   public ViewLag lag() {
@@ -133,7 +144,8 @@ public final class TenantView {
     version++;
     if (before == null
         || before.reachable() != now.reachable()
-        || !before.since().equals(now.since())) {
+        || !before.since().equals(now.since())
+        || !before.clockAhead().equals(now.clockAhead())) {
       factsVersion++;
     }
     changed.accept(new Change.Everything());
@@ -485,44 +497,82 @@ public final class TenantView {
   }
 
   public Collection<RoutedDrbdState> drbd(String resource) {
-    return reports.on(resource);
+    return converted(reports.on(resource));
   }
 
   /** The last reports of a cluster's nodes on each of their resources. */
   public List<RoutedDrbdState> drbdOf(String cluster) {
-    return reports.from(cluster);
+    return converted(reports.from(cluster));
+  }
+
+  private List<RoutedDrbdState> converted(Collection<RoutedDrbdState> stored) {
+    List<RoutedDrbdState> all = new ArrayList<>(stored);
+    all.replaceAll(report -> {
+      Duration behind = lag.clockBehind(report.cluster());
+      return behind.isZero()
+          ? report
+          : new RoutedDrbdState(
+              report.cluster(),
+              report.siteId(),
+              report.offset(),
+              report.appendedAt().plus(behind),
+              report.state());
+    });
+    return all;
   }
 
   /**
    * Since when a connection in a node's last report is interrupted; empty while it is connected.
    */
   public Optional<Instant> cutSince(RoutedDrbdState report, Peer peer) {
-    return reports.cutSince(report, peer);
+    return reports.cutSince(report, peer).map(at -> at.plus(lag.clockBehind(report.cluster())));
   }
 
   /** Nodes of a cluster that have ever reported a resource. */
   public Set<String> nodes(String cluster) {
     Set<String> nodes = new HashSet<>();
-    drbdOf(cluster).forEach(report -> nodes.add(report.state().node()));
-    heartbeats(cluster).ifPresent(b -> nodes.addAll(b.beats().keySet()));
+    reports.from(cluster).forEach(report -> nodes.add(report.state().node()));
+    heartbeats.of(cluster).ifPresent(b -> nodes.addAll(b.beats().keySet()));
     return nodes;
   }
 
   public Optional<Instant> reloadingSince(String cluster, String node) {
-    return heartbeats.reloadingSince(cluster, node);
+    return heartbeats.reloadingSince(cluster, node).map(at -> at.plus(lag.clockBehind(cluster)));
   }
 
   /** How far a node's clock is behind the control plane's. */
   public Duration clockBehind(String cluster, String node) {
-    return heartbeats.clockBehind(cluster, node);
+    return heartbeats
+        .clockBehind(cluster, node)
+        .map(lag.clockBehind(cluster)::plus)
+        .orElse(Duration.ZERO);
+  }
+
+  /** Converts a time that a cluster's API server has set to the control plane's clock. */
+  public Instant fromClusterClock(String cluster, Instant time) {
+    return time.minus(clockAhead(cluster));
+  }
+
+  /** How far the clock of a cluster's API server is ahead of the control plane's. */
+  public Duration clockAhead(String cluster) {
+    return reachability(cluster).map(ReachabilityFact::clockAhead).orElse(Duration.ZERO);
   }
 
   public Optional<RoutedBeats> heartbeats(String cluster) {
-    return heartbeats.of(cluster);
+    return heartbeats
+        .of(cluster)
+        .map(stored -> {
+          Map<String, RoutedBeats.RoutedBeat> all = new HashMap<>(stored.beats());
+          all.replaceAll((node, heartbeat) -> lag.converted(cluster, node, heartbeat));
+          return new RoutedBeats(cluster, stored.siteId(), all);
+        });
   }
 
   public Optional<RoutedBeats.RoutedBeat> heartbeat(String cluster, String node) {
-    return heartbeats.of(cluster).map(b -> b.beats().get(node));
+    return heartbeats
+        .of(cluster)
+        .map(b -> b.beats().get(node))
+        .map(heartbeat -> lag.converted(cluster, node, heartbeat));
   }
 
   /**

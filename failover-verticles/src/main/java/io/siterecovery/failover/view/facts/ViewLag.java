@@ -1,6 +1,7 @@
 package io.siterecovery.failover.view.facts;
 
 import io.siterecovery.events.drbd.RoutedBeats;
+import io.siterecovery.events.drbd.RoutedBeats.RoutedBeat;
 import io.siterecovery.failover.core.replication.Freshness;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * later one exists.
  */
 public final class ViewLag {
+  /** A converted append time may be later than the true one by this much. */
+  public static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(1);
+
   /** Every agent that stops causes a moment of doubt, which is not worth reporting. */
   private static final Duration REPORT_AFTER = Duration.ofSeconds(10);
 
@@ -26,7 +30,11 @@ public final class ViewLag {
 
   private record Period(Instant from, Instant until) {}
 
+  /** Determines the times that the view shows for a site. */
+  private record Conversion(Duration clockBehind, boolean ageUnknown) {}
+
   private final Runnable caughtUp;
+  private final Runnable timesChanged;
   private final Map<String, ReadPosition> sites = new TreeMap<>();
 
   /** Disjoint, and the latest first. */
@@ -35,8 +43,42 @@ public final class ViewLag {
   private @Nullable Instant startedAt;
   private long nextFact;
 
-  ViewLag(Runnable caughtUp) {
+  private Instant lastTick = Instant.EPOCH;
+
+  /**
+   * @param timesChanged called when append times that the view has shown convert to other ones
+   */
+  ViewLag(Runnable caughtUp, Runnable timesChanged) {
     this.caughtUp = caughtUp;
+    this.timesChanged = timesChanged;
+  }
+
+  /** Notices if the control plane's clock has been set back. Call it every few seconds. */
+  public void tick(Instant now) {
+    boolean wasSetBack = now.isBefore(lastTick);
+    lastTick = now;
+    if (wasSetBack) {
+      lost.clear();
+      startedAt = startedAt == null ? null : now;
+      change(now, () -> sites.values().forEach(site -> site.clockWasSetBack(now)));
+    }
+  }
+
+  /** Whether the view needs end offsets to find out how old some heartbeats are. */
+  public boolean isMeasuring() {
+    return sites.values().stream().anyMatch(ReadPosition::isAgeUnknown);
+  }
+
+  /** What to add to an append time of a cluster's topic to get a time of the control plane. */
+  Duration clockBehind(String cluster) {
+    ReadPosition site = sites.get(cluster);
+    return site == null ? Duration.ZERO : site.clockBehind();
+  }
+
+  /** An agent's last heartbeat with its append time by the control plane's clock. */
+  RoutedBeat converted(String cluster, String node, RoutedBeat heartbeat) {
+    ReadPosition site = sites.get(cluster);
+    return site == null ? heartbeat : heartbeat.at(site.timeOf(node, heartbeat));
   }
 
   /** Begins to measure. The records that a new instance reads first are old, but not late. */
@@ -99,6 +141,7 @@ public final class ViewLag {
   }
 
   public void onHeartbeats(RoutedBeats heartbeats, Instant now) {
+    tick(now);
     change(
         now,
         () -> {
@@ -118,12 +161,12 @@ public final class ViewLag {
 
   /** A site's topic is unavailable, so catching up cannot produce its heartbeats. */
   public void unavailable(String siteId, Instant now) {
-    change(siteId, now, site -> site.readUntil(now));
+    change(siteId, now, site -> site.unavailable(now));
   }
 
   public void factRead(long offset, Instant appendedAt, Instant now) {
     nextFact = offset + 1;
-    finished(appendedAt, now);
+    measured().ifPresent(behind -> finished(appendedAt.plus(behind), now));
   }
 
   /** Whether all facts before this offset of their topic are in the view. */
@@ -144,10 +187,25 @@ public final class ViewLag {
   private void change(Instant now, Runnable change) {
     boolean wasBehind = isBehind(now);
     count(now);
+    List<Conversion> before = conversions();
     change.run();
+    measured().ifPresent(behind -> sites.values().forEach(site -> site.assume(behind)));
+    if (!before.equals(conversions())) {
+      timesChanged.run();
+    }
     if (wasBehind && !isBehind(now)) {
       caughtUp.run();
     }
+  }
+
+  private Optional<Duration> measured() {
+    return sites.values().stream().flatMap(site -> site.measured().stream()).findFirst();
+  }
+
+  private List<Conversion> conversions() {
+    return sites.values().stream()
+        .map(site -> new Conversion(site.clockBehind(), site.isAgeUnknown()))
+        .toList();
   }
 
   private void count(Instant now) {

@@ -63,6 +63,15 @@ class FailoverRecordsTest {
   }
 
   @Test
+  void the_clock_of_its_cluster_makes_a_request_neither_older_nor_newer() {
+    Duration hour = Duration.ofHours(1);
+    assertThat(evaluated(operation(made(REQUEST, NOW.minus(hour), Map.of()), hour.negated())))
+        .isInstanceOf(Pending.class);
+    assertThat(evaluated(operation(made(REQUEST, NOW, Map.of()), hour)))
+        .isInstanceOfSatisfying(Failed.class, f -> assertThat(f.why().reason()).isEqualTo("Stale"));
+  }
+
+  @Test
   void one_made_of_an_alias_is_as_old_as_that() {
     CustomResourceFact alias = made(ALIAS, NOW.minus(Duration.ofHours(3)), Map.of());
     assertThat(evaluated(operation(twin(alias))))
@@ -170,8 +179,13 @@ class FailoverRecordsTest {
   }
 
   private Stored operation(CustomResourceFact request) {
+    return operation(request, Duration.ZERO);
+  }
+
+  private Stored operation(CustomResourceFact request, Duration clockAhead) {
     Step.Create make =
-        (Step.Create) RequestPolicy.request(REQUEST, request, OPERATION, Optional.empty(), true);
+        (Step.Create)
+            RequestPolicy.request(REQUEST, request, OPERATION, Optional.empty(), true, clockAhead);
     return records.read(OPERATION.name(), made(make.at(), NOW, make.annotations()));
   }
 

@@ -14,11 +14,14 @@ import org.junit.jupiter.api.Test;
 class ViewLagTest {
   private final Map<String, RoutedBeat> heartbeats = new HashMap<>();
   private int catchUps;
-  private final ViewLag lag = new ViewLag(() -> catchUps++);
+  private final ViewLag lag = new ViewLag(() -> catchUps++, () -> {});
 
   @BeforeEach
   void start() {
     lag.start(at(0));
+    lag.onHeartbeats(new RoutedBeats("west", "id", Map.of()), at(0));
+    lag.endsAt("id", 10, at(0), at(0));
+    lag.endsAt("id", 11, at(0), at(0));
     hear("a", 10, 0, 0);
   }
 
@@ -73,19 +76,10 @@ class ViewLagTest {
   }
 
   @Test
-  void a_broker_clock_that_is_slow_is_not_taken_for_lag() {
-    hear("a", 11, 1, 61);
-    lag.endsAt("id", 13, at(61), at(61));
-    hear("a", 12, 2, 62);
-
-    assertThat(lag.isBehind(at(62))).isFalse();
-  }
-
-  @Test
-  void an_end_that_the_view_passed_while_kafka_answered_is_reached() {
-    hear("a", 11, 1, 61);
-    hear("a", 14, 2, 63);
-    lag.endsAt("id", 13, at(62), at(63));
+  void a_heartbeat_that_was_read_late_expires_once_the_topic_has_nothing_after_it() {
+    hear("a", 11, 1, 1);
+    hear("a", 14, 2, 60);
+    lag.endsAt("id", 15, at(62), at(63));
 
     assertThat(lag.isBehind(at(63))).isFalse();
   }

@@ -10,12 +10,14 @@ import io.fabric8.kubernetes.client.impl.KubernetesClientImpl;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClient;
 import io.siterecovery.platform.AddressRules;
+import io.siterecovery.platform.ApiServerClock;
 import io.siterecovery.platform.Kubeconfig;
 import io.siterecovery.platform.KubernetesJson;
 import io.siterecovery.platform.kubernetes.kubeconfig.Tls;
 import io.vertx.core.Vertx;
 import java.io.InputStream;
 import java.security.GeneralSecurityException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -38,6 +40,7 @@ public final class ApiConnection implements AutoCloseable {
 
   private static final KubernetesSerialization JSON_ONLY = new JsonOnly();
 
+  private final ApiServerClock clock = new ApiServerClock();
   private final String server;
   private final BoundedHttpClient http;
   private final KubernetesClient client;
@@ -74,7 +77,7 @@ public final class ApiConnection implements AutoCloseable {
                 .tag(config.getRequestConfig())
                 .build();
     AtomicLong successes = new AtomicLong();
-    this.http = new BoundedHttpClient(transport, successes::incrementAndGet);
+    this.http = new BoundedHttpClient(transport, successes::incrementAndGet, clock);
     this.client = new KubernetesClientImpl(http, config, () -> EXECUTOR, JSON_ONLY);
     this.probe =
         new ConnectionProbe(
@@ -87,6 +90,10 @@ public final class ApiConnection implements AutoCloseable {
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("a certificate or key is not readable", e);
     }
+  }
+
+  public Clock clock() {
+    return clock;
   }
 
   /** The body of a request. */

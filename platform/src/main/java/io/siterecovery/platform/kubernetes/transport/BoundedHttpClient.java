@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.http.StandardHttpRequest;
 import io.fabric8.kubernetes.client.http.WebSocket;
+import io.siterecovery.platform.ApiServerClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -14,14 +15,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the size of an answer, and the time until its last byte. fabric8 accepts any size, and its
  * timeout ends with the headers.
  *
  * @param succeeded called after each successful response
+ * @param clock is given the time of each successful response
  */
-record BoundedHttpClient(HttpClient transport, Runnable succeeded) implements HttpClient {
+record BoundedHttpClient(HttpClient transport, Runnable succeeded, ApiServerClock clock)
+    implements HttpClient {
 
   /**
    * Waits for the answer, so that the caller's thread parses it. On the event loop, a large answer
@@ -29,11 +34,13 @@ record BoundedHttpClient(HttpClient transport, Runnable succeeded) implements Ht
    */
   @Override
   public <V> CompletableFuture<HttpResponse<V>> sendAsync(HttpRequest request, Class<V> type) {
+    Consumer<@Nullable String> responded = clock.request();
     HttpResponse<V> response = inTime(request, transport.sendAsync(request, type)).join();
     if (!response.isSuccessful()) {
       throw ApiResponses.failure(response, text(response));
     }
     succeeded.run();
+    response.headers("Date").forEach(responded);
     return CompletableFuture.completedFuture(response);
   }
 

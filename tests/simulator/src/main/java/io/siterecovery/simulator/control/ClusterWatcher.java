@@ -7,6 +7,7 @@ import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.ApiServerClock;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.world.ApiServer;
@@ -15,6 +16,7 @@ import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.watchers.core.ClusterFacts;
 import io.siterecovery.watchers.core.FrontendVolumes;
 import io.siterecovery.watchers.core.WatchedKind;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,6 +50,8 @@ final class ClusterWatcher {
   private final Network network;
   private final CompactedTopic out;
   private final ClusterFacts facts;
+  private final ApiServerClock serverClock;
+  private @Nullable Long clockAheadSeconds;
   private final OnVolume onVolume;
   private final FrontendVolumes frontends;
   private final RandomSource random;
@@ -86,6 +90,10 @@ final class ClusterWatcher {
     this.fault = fault;
     this.facts = new ClusterFacts(namespace == null ? ownsNamespace : namespace::equals);
     this.since = process.clock().instant();
+    this.serverClock = process.newClock();
+    if (out.states().get(server.name()) instanceof ReachabilityFact before) {
+      this.clockAheadSeconds = before.clockAheadSeconds();
+    }
     kinds.forEach(kind -> streams.put(kind, new Stream(kind)));
   }
 
@@ -199,7 +207,8 @@ final class ClusterWatcher {
   }
 
   private ReachabilityFact reachability() {
-    return new ReachabilityFact(reachable, complete, since, server.siteId(), "");
+    return new ReachabilityFact(
+        reachable, complete, since, server.siteId(), "", null, clockAheadSeconds);
   }
 
   private boolean isListed() {
@@ -318,6 +327,11 @@ final class ClusterWatcher {
     }
 
     private void listed(List<Stored> there) {
+      serverClock.request().accept(server.dateHeader());
+      clockAheadSeconds =
+          ReachabilityFact.clockAheadSeconds(
+              clockAheadSeconds,
+              Duration.between(process.clock().instant(), serverClock.instant()));
       TreeSet<String> gone = new TreeSet<>(observed.keySet());
       for (Stored object : there) {
         gone.remove(location(object));

@@ -4,6 +4,7 @@ import io.siterecovery.platform.Tenant;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,8 @@ public final class ControlPlane {
 
   /** Session timeout, after which a process's deployments are reassigned. */
   private static final long SESSION = 6 * EventQueue.SECOND;
+
+  private static final long CLOCK_INTERVAL = 10 * EventQueue.SECOND;
 
   private final EventQueue events;
   private final RandomSource random;
@@ -55,9 +58,18 @@ public final class ControlPlane {
     Process process = new Process(name, events, trace, offset, rate);
     processes.add(process);
     trace.log(process.name(), () -> "starts with a clock offset of " + offset / 1000 + " ms");
+    readClock(process);
     assign(process, nextAssignments());
     new OutageProcess(process, around).start();
     return process;
+  }
+
+  /** A real process has read the quorum cluster before it knows of any deployment. */
+  private void readClock(Process process) {
+    process.clock().request().accept(around.world().at(World.QUORUM).dateHeader());
+    if (maxClockOffset > 0) {
+      events.after(CLOCK_INTERVAL, () -> process.deliver(() -> readClock(process)));
+    }
   }
 
   public List<Process> processes() {

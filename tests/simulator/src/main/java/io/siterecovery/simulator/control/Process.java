@@ -1,15 +1,13 @@
 package io.siterecovery.simulator.control;
 
 import io.siterecovery.failover.runtime.TenantExecutor;
+import io.siterecovery.platform.ApiServerClock;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RunTrace;
-import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.function.LongSupplier;
 
 /** One control plane process. It can be paused or killed at any point. */
 @SuppressWarnings("AvoidCommonTypeNames") // java.lang.Process is not used here
@@ -19,6 +17,7 @@ public final class Process {
   private final EventQueue agenda;
   private final RunTrace runTrace;
   private final long clockOffset;
+  private final ApiServerClock clock;
   private final double clockRate;
   private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
   private boolean alive = true;
@@ -35,6 +34,7 @@ public final class Process {
     this.runTrace = trace;
     this.clockOffset = clockOffset;
     this.clockRate = clockRate;
+    this.clock = newClock();
   }
 
   public String name() {
@@ -47,11 +47,6 @@ public final class Process {
 
   public boolean paused() {
     return paused;
-  }
-
-  /** How far its clock is ahead now, in microseconds. */
-  public long clockError() {
-    return clockOffset + (long) (agenda.micros() * (clockRate - 1));
   }
 
   EventQueue agenda() {
@@ -125,23 +120,16 @@ public final class Process {
     };
   }
 
-  Clock clock() {
-    return new Clock() {
-      @Override
-      public Instant instant() {
-        long shown = clockOffset + (long) (agenda.micros() * clockRate);
-        return EventQueue.instant(0).plus(shown, ChronoUnit.MICROS);
-      }
+  /** The time of the quorum cluster, as this process knows it. */
+  ApiServerClock clock() {
+    return clock;
+  }
 
-      @Override
-      public ZoneId getZone() {
-        return ZoneOffset.UTC;
-      }
-
-      @Override
-      public Clock withZone(ZoneId zone) {
-        return this;
-      }
-    };
+  /** The clock of a client of this process that has had no response yet. */
+  ApiServerClock newClock() {
+    LongSupplier micros = () -> (long) (agenda.micros() * clockRate);
+    return new ApiServerClock(
+        EventQueue.instant(0).plus(clockOffset + micros.getAsLong(), ChronoUnit.MICROS),
+        () -> micros.getAsLong() * 1000);
   }
 }

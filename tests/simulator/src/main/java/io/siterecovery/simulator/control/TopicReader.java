@@ -95,7 +95,7 @@ final class TopicReader {
       position -= random.between(1, 3);
     }
     while (position < topic.end() && !closed) {
-      if (!topic.isReadable(position, process.agenda().now())) {
+      if (!topic.isReadable(position)) {
         wake(100 * EventQueue.MILLI, this::read);
         return;
       }

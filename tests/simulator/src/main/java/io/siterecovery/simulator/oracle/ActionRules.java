@@ -9,6 +9,7 @@ import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.World;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,9 @@ import java.util.function.BiConsumer;
 public final class ActionRules {
   /** An agent remembers only its latest requests, but at least those of this time. */
   private static final long RECENT = 2 * EventQueue.SECOND;
+
+  /** A request is valid for 20 seconds. Its sender knows the node's clock to a few seconds. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(25);
 
   private record LastRun(String incarnation, long epoch, long micros) {}
 
@@ -86,7 +90,8 @@ public final class ActionRules {
     if (!request.incarnation().equals(accepted.incarnation())) {
       return "the agent has restarted";
     }
-    if (!events.now().isBefore(request.expiresAt())) {
+    if (!world.clocks().now(accepted.node()).isBefore(request.expiresAt())
+        || events.now().isAfter(request.issuedAt().plus(MAX_AGE))) {
       return "the request has expired";
     }
     if (!run.add(request.id())) {

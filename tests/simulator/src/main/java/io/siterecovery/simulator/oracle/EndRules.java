@@ -27,18 +27,12 @@ public final class EndRules {
   private final StoredState truth;
   private final DiskRules disks;
   private final Violations found;
-  private long clockError;
 
   EndRules(World world, StoredState truth, DiskRules disks, Violations found) {
     this.world = world;
     this.truth = truth;
     this.disks = disks;
     this.found = found;
-  }
-
-  /** How far the control plane's clock is ahead of Kafka's, in microseconds. */
-  public void setClockError(long micros) {
-    clockError = micros;
   }
 
   /** Failovers that have not ended, including requests. */
@@ -89,19 +83,7 @@ public final class EndRules {
         .flatMap(disk -> disk.stuck().map(why -> disk.name() + ": " + why).stream())
         .map(state ->
             new Unrepaired(
-                state,
-                truth
-                    .excuses()
-                    .waitsToJoin(group, machine, World.otherThan(site))
-                    .or(() -> repairWaitsForClock(group))));
-  }
-
-  private Optional<Excuse> repairWaitsForClock(Group group) {
-    return open().stream()
-        .filter(f -> f.key().namespace().equals("dr-" + group.deployment()))
-        .filter(f -> f.text("spec", "protectionGroup").equals(group.name()))
-        .flatMap(f -> Excuses.clockAhead(clockError, f).stream())
-        .findFirst();
+                state, truth.excuses().waitsToJoin(group, machine, World.otherThan(site))));
   }
 
   /**
@@ -127,8 +109,7 @@ public final class EndRules {
   public void check() {
     open()
         .forEach(f ->
-            found.unless(
-                Excuses.clockAhead(clockError, f),
+            found.accept(
                 "OperationsEnd",
                 f.key()
                     + " is still "

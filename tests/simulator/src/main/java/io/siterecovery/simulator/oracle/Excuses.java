@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
@@ -141,14 +140,6 @@ record Excuses(World world, StoredState truth) {
     return when(
         truth.heldAt(group, target) && !hasMovedSinceLoss && lacksQuorum,
         Excuse.QUORUM_AT_LOST_SITE);
-  }
-
-  /** A heartbeat lasts three seconds and comes every second, so it expires before the next one. */
-  static Optional<Excuse> clockAhead(long micros, Stored failover) {
-    return when(
-        micros >= 2 * EventQueue.SECOND
-            && failover.text("status", "message").contains("the control plane is behind"),
-        Excuse.CLOCK_AHEAD);
   }
 
   private boolean hasNoToken(Machine machine, String site) {

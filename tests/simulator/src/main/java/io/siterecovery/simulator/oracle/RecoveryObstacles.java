@@ -3,6 +3,7 @@ package io.siterecovery.simulator.oracle;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
@@ -100,7 +101,7 @@ record RecoveryObstacles(
                 .list(ResourceKind.FAILOVER, "dr-" + group.deployment())
                 .filter(f -> f.uid().equals(lock.uid()))
                 .findFirst())
-        .filter(f -> made(original(f)) < began)
+        .filter(f -> requestedAt(f) < began)
         .filter(f ->
             !f.text("spec", "failoverType").equals("emergency")
                 || !f.text("spec", "targetCluster").equals(target))
@@ -208,11 +209,15 @@ record RecoveryObstacles(
   }
 
   /** A Failover that a user creates at a site reaches the quorum cluster later, as a copy. */
-  private Stored original(Stored failover) {
+  private long requestedAt(Stored failover) {
     String[] name = failover.key().name().split("\\.", 3);
-    return name.length == 3 && List.of(World.EAST, World.WEST).contains(name[0])
-        ? world.at(name[0]).get(ResourceKind.FAILOVER, name[1], name[2]).orElse(failover)
-        : failover;
+    if (name.length < 3 || !List.of(World.EAST, World.WEST).contains(name[0])) {
+      return made(failover);
+    }
+    ApiServer site = world.at(name[0]);
+    return site.get(ResourceKind.FAILOVER, name[1], name[2])
+        .map(site::createdAt)
+        .orElse(made(failover));
   }
 
   static long made(Stored failover) {

@@ -114,7 +114,7 @@ final class RecoveryRules {
   }
 
   private boolean wasSyncable(Stored original, String source) {
-    long created = StoredState.micros(original.text("metadata", "creationTimestamp"));
+    long created = world.at(source).createdAt(original);
     return world.unreachedSince(source) - created > TIME_TO_SYNC;
   }
 

@@ -199,8 +199,7 @@ final class TaintRules {
             guest.machine().namespace(),
             guest.machine().name())
         .filter(vmi ->
-            now.getAsLong() - StoredState.micros(vmi.text("metadata", "creationTimestamp"))
-                < EventQueue.SECOND + ONE_CALL)
+            now.getAsLong() - world.at(guest.site()).createdAt(vmi) < EventQueue.SECOND + ONE_CALL)
         .isEmpty();
   }
 

@@ -130,7 +130,7 @@ public final class ActionWorker {
 
   /** The state of a resource as the agent reads it before an action. */
   public Optional<DrbdResourceState> state(String resource) {
-    return replica(resource).map(r -> ReplicaReport.of(r, agent.incarnation(), events.now(), null));
+    return replica(resource).map(r -> ReplicaReport.of(r, agent.incarnation(), agent.now(), null));
   }
 
   private Optional<Replica> replica(String resource) {
@@ -147,7 +147,7 @@ public final class ActionWorker {
       return;
     }
     ActionHistory history = histories.getOrDefault(resource, ActionHistory.EMPTY);
-    histories.put(resource, history.with(request, events.now()));
+    histories.put(resource, history.with(request, agent.now()));
     Optional<ActionGuard.Refusal> refusal = refusal(request, history);
     if (refusal.isPresent()) {
       if (!history.contains(request.id())) {
@@ -176,7 +176,7 @@ public final class ActionWorker {
         new ActionGuard.Local(
             agent.node(),
             agent.incarnation(),
-            events.now(),
+            agent.now(),
             state(request.resource()),
             world
                 .groupOf(request.resource())
@@ -323,7 +323,7 @@ public final class ActionWorker {
     results.put(
         request.resource(),
         new DrbdActionResult(
-            request.id(), request.action(), Word.of(outcome), message, events.now()));
+            request.id(), request.action(), Word.of(outcome), message, agent.now()));
     replica(request.resource()).ifPresent(r -> agent.changed(r.resource));
   }
 }

@@ -12,8 +12,6 @@ import io.siterecovery.model.StartGuardPolicy;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.simulator.engine.EventQueue;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -197,13 +195,8 @@ public final class Admission {
   private boolean bound(Stored policy) {
     return server
         .get(ResourceKind.ADMISSION_POLICY_BINDING, "", policy.key().name())
-        .filter(b -> madeAt(b) + TAKES_EFFECT <= events.micros())
+        .filter(b -> server.createdAt(b) + TAKES_EFFECT <= events.micros())
         .isPresent();
-  }
-
-  private long madeAt(Stored object) {
-    return ChronoUnit.MICROS.between(
-        EventQueue.instant(0), Instant.parse(object.text("metadata", "creationTimestamp")));
   }
 
   private static boolean about(Stored policy, String namespace) {

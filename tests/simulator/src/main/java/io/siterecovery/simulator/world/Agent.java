@@ -10,6 +10,7 @@ import io.siterecovery.events.drbd.Word;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class Agent {
   private final String topic;
   private final Collection<DrbdResource> resources;
   private final Broker broker;
+  private final Clocks clocks;
   private final EventQueue events;
   private final RandomSource random;
   private final Map<String, DrbdResourceState> reported = new TreeMap<>();
@@ -89,6 +91,7 @@ public final class Agent {
     this.topic = Topics.siteDrbd(siteId);
     this.resources = world.resources().values();
     this.broker = world.broker();
+    this.clocks = world.clocks();
     this.events = events;
     this.random = random;
     this.actions = new ActionWorker(world, this, events, random.fork(), trace);
@@ -101,6 +104,11 @@ public final class Agent {
 
   public String node() {
     return node;
+  }
+
+  /** By the node's clock. */
+  Instant now() {
+    return clocks.now(node);
   }
 
   public boolean alive() {
@@ -143,7 +151,7 @@ public final class Agent {
     majoritySeen.clear();
     synced.forget();
     crashes = new CrashMemory(node + "-boot" + boots);
-    crashes.inherit(stored.values(), events.now());
+    crashes.inherit(stored.values(), now());
     actions.restarted();
     resources.stream().filter(r -> r.isOn(node)).forEach(r -> changed.add(r.name()));
     changed.addAll(published);
@@ -216,9 +224,9 @@ public final class Agent {
       int mine = incarnation;
       events.after(POLL_AFTER_INTERRUPTION, () -> readStatistics(mine));
     }
-    synced.observe(replica, events.now());
+    synced.observe(replica, now());
     DrbdResourceState state =
-        ReplicaReport.of(replica, incarnation(), events.now(), quorumWithoutPeer(replica))
+        ReplicaReport.of(replica, incarnation(), now(), quorumWithoutPeer(replica))
             .withLastAction(actions.lastAction(resource.name()));
     DrbdResourceState before = reported.put(resource.name(), state);
     if (before != null && ReplicaReport.same(before, state)) {
@@ -281,7 +289,7 @@ public final class Agent {
   private void readStatistics(int mine) {
     if (is(mine) && complete) {
       resources.stream().filter(r -> r.isOn(node)).forEach(this::report);
-      synced.sampled(events.now());
+      synced.sampled(now());
     }
   }
 
@@ -310,7 +318,7 @@ public final class Agent {
             incarnation(),
             acknowledged,
             complete && acknowledged >= dumped,
-            events.now(),
+            now(),
             Map.of(),
             settledOffset,
             module ? "Following" : "NoKernelModule",

@@ -9,6 +9,9 @@ import io.siterecovery.sandbox.kubernetes.patch.JsonPatch;
 import io.siterecovery.sandbox.kubernetes.patch.MergePatch;
 import io.siterecovery.sandbox.kubernetes.patch.PatchFailure;
 import io.siterecovery.simulator.engine.EventQueue;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,7 +55,7 @@ public final class ApiServer {
 
   private final String name;
   private final String siteId;
-  private final EventQueue events;
+  private final Clocks clocks;
   private final Admission admission;
   private final TreeMap<ObjectKey, Stored> objects = new TreeMap<>();
   private final List<Consumer<Change>> listeners = new ArrayList<>();
@@ -65,10 +68,16 @@ public final class ApiServer {
   /**
    * @param siteId first characters of the UID of kube-system
    */
-  ApiServer(String name, String siteId, EventQueue events, boolean servesAdmissionPolicies) {
+  ApiServer(
+      String name,
+      String siteId,
+      EventQueue events,
+      Clocks clocks,
+      boolean servesAdmissionPolicies) {
     this.name = name;
     this.siteId = siteId;
-    this.events = events;
+    this.clocks = clocks;
+
     this.admission = new Admission(this, events, servesAdmissionPolicies);
   }
 
@@ -78,6 +87,20 @@ public final class ApiServer {
 
   public String siteId() {
     return siteId;
+  }
+
+  /** Its time, in the whole seconds of timestamps. */
+  private Instant date() {
+    return clocks.now(name).truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  public String dateHeader() {
+    return DateTimeFormatter.RFC_1123_DATE_TIME.format(date().atOffset(ZoneOffset.UTC));
+  }
+
+  /** The simulated time of an object's creationTimestamp, in microseconds. */
+  public long createdAt(Stored object) {
+    return clocks.micros(name, Instant.parse(object.text("metadata", "creationTimestamp")));
   }
 
   public Admission admission() {
@@ -164,7 +187,7 @@ public final class ApiServer {
     }
     admission.check(author, key, null, tree);
     meta.put("uid", name + "-" + ++uids);
-    meta.put("creationTimestamp", events.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    meta.put("creationTimestamp", date().toString());
     meta.put("generation", 1);
     return store(author, key, null, tree);
   }
@@ -236,8 +259,7 @@ public final class ApiServer {
       remove(author, before);
     } else if (!before.deleting()) {
       ObjectNode tree = before.tree().deepCopy();
-      ((ObjectNode) tree.get("metadata"))
-          .put("deletionTimestamp", events.now().truncatedTo(ChronoUnit.SECONDS).toString());
+      ((ObjectNode) tree.get("metadata")).put("deletionTimestamp", date().toString());
       store(author, key, before, tree);
     }
   }

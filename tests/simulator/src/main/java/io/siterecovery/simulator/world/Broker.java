@@ -3,7 +3,6 @@ package io.siterecovery.simulator.world;
 import io.siterecovery.platform.ReceivedEvent;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +17,15 @@ public final class Broker {
   /** A topic with its records and waiting readers. */
   public static final class Topic {
     private final String name;
+    private final Clocks clocks;
     private final List<ReceivedEvent> records = new ArrayList<>();
     private final Map<String, ReceivedEvent> latest = new TreeMap<>();
     private final List<Runnable> waiting = new ArrayList<>();
 
     private long readDelay;
 
-    private Topic(String name) {
+    private Topic(String name, Clocks clocks) {
+      this.clocks = clocks;
       this.name = name;
     }
 
@@ -52,8 +53,11 @@ public final class Broker {
       readDelay = micros;
     }
 
-    public boolean isReadable(long offset, Instant now) {
-      return !at(offset).appendedAt().plus(readDelay, ChronoUnit.MICROS).isAfter(now);
+    public boolean isReadable(long offset) {
+      return !at(offset)
+          .appendedAt()
+          .plus(readDelay, ChronoUnit.MICROS)
+          .isAfter(clocks.now(Clocks.KAFKA));
     }
 
     public void whenAppended(Runnable waiter) {
@@ -65,19 +69,19 @@ public final class Broker {
     }
   }
 
-  private final EventQueue events;
+  private final Clocks clocks;
   private final Map<String, Topic> topics = new TreeMap<>();
   private final List<Runnable> whenBack = new ArrayList<>();
   private final List<Runnable> listeners = new ArrayList<>();
   private boolean away;
   private double slow;
 
-  Broker(EventQueue events) {
-    this.events = events;
+  Broker(Clocks clocks) {
+    this.clocks = clocks;
   }
 
   public Topic topic(String name) {
-    return topics.computeIfAbsent(name, Topic::new);
+    return topics.computeIfAbsent(name, _ -> new Topic(name, clocks));
   }
 
   public boolean away() {
@@ -121,7 +125,8 @@ public final class Broker {
 
   public long append(String topic, String key, @Nullable Record data, Map<String, String> headers) {
     Topic to = topic(topic);
-    ReceivedEvent event = new ReceivedEvent(topic, key, to.end(), events.now(), data, headers);
+    ReceivedEvent event =
+        new ReceivedEvent(topic, key, to.end(), clocks.now(Clocks.KAFKA), data, headers);
     to.records.add(event);
     to.latest.put(key, event);
     List.copyOf(to.waiting).forEach(Runnable::run);

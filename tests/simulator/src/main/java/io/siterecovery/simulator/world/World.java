@@ -34,6 +34,7 @@ public final class World {
   private final EventQueue events;
   private final RunTrace trace;
   private final Layout layout;
+  private final Clocks clocks;
   private final Broker broker;
   private final Map<String, ApiServer> servers = new LinkedHashMap<>();
   private final Map<String, KubeVirt> kubeVirts = new LinkedHashMap<>();
@@ -52,12 +53,18 @@ public final class World {
   private boolean factsMayBeLate;
 
   public World(Layout layout, EventQueue events, RandomSource random, RunTrace trace) {
+    this(layout, Clocks.agreeing(events), events, random, trace);
+  }
+
+  public World(
+      Layout layout, Clocks clocks, EventQueue events, RandomSource random, RunTrace trace) {
+    this.clocks = clocks;
     this.layout = layout;
     this.events = events;
     this.trace = trace;
     this.hosts = new Hosts(this, events, random.fork(), trace);
     this.thirdSite = new ThirdSite(this, trace);
-    this.broker = new Broker(events);
+    this.broker = new Broker(clocks);
     server(EAST, layout.eastPolicies());
     server(WEST, layout.westPolicies());
     server(QUORUM, true);
@@ -81,7 +88,8 @@ public final class World {
   }
 
   private void server(String name, boolean policies) {
-    servers.put(name, new ApiServer(name, name + "-cluster-uid".substring(0, 8), events, policies));
+    servers.put(
+        name, new ApiServer(name, name + "-cluster-uid".substring(0, 8), events, clocks, policies));
   }
 
   private void disks(Machine machine, RandomSource random) {
@@ -402,6 +410,10 @@ public final class World {
 
   public Layout layout() {
     return layout;
+  }
+
+  public Clocks clocks() {
+    return clocks;
   }
 
   public Broker broker() {

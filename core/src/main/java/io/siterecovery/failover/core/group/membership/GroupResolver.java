@@ -11,6 +11,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupSpecBuilder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -70,6 +71,14 @@ public record GroupResolver(
     boolean isUnobserved() {
       return stored.isEmpty()
           && reachability.filter(r -> !r.reachable() && !r.complete()).isPresent();
+    }
+
+    /** When one of its objects was created, by the control plane's clock. */
+    Instant creationOf(Copy object) {
+      return object
+          .meta()
+          .createdAt()
+          .minus(reachability.map(ReachabilityFact::clockAhead).orElse(Duration.ZERO));
     }
 
     boolean wasLostBefore(Instant moment) {
@@ -137,7 +146,7 @@ public record GroupResolver(
    * created it while the other site was unreachable.
    */
   private Copy demoteIfSecond(ClusterState site, Copy object) {
-    boolean isReplacement = other(site).wasLostBefore(object.meta().createdAt());
+    boolean isReplacement = other(site).wasLostBefore(site.creationOf(object));
     return other(site)
         .original()
         .filter(first -> CopyOrigin.wasCopy(object) ? !CopyOrigin.wasCopy(first) : isReplacement)

@@ -26,6 +26,7 @@ import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +163,7 @@ public record GroupObservation(
    * @param closedNodes nodes that have the start-up taint
    * @param replacement present if this cluster replaced a lost one: its nodes that have an agent
    * @param invalidEdit present instead of {@code copy} while the object is invalid
+   * @param clockAhead how far the clock of its API server is ahead of the control plane's
    */
   public record Site(
       ClusterId cluster,
@@ -175,10 +177,16 @@ public record GroupObservation(
       Set<String> closedNodes,
       Optional<List<Host>> replacement,
       Optional<InvalidEdit> invalidEdit,
-      Nodes nodes) {
+      Nodes nodes,
+      Duration clockAhead) {
 
     public Site {
       members = byName(members);
+    }
+
+    /** When one of its objects was created, by the control plane's clock. */
+    public Instant creationOf(ObjectMeta object) {
+      return object.createdAt().minus(clockAhead);
     }
 
     private static Indexed<Member> byName(List<Member> members) {
@@ -211,7 +219,8 @@ public record GroupObservation(
           Set.of(),
           Optional.empty(),
           Optional.empty(),
-          Nodes.UNKNOWN);
+          Nodes.UNKNOWN,
+          Duration.ZERO);
     }
 
     /** Whether the observation is complete, so that an absent object is known not to exist. */
@@ -232,7 +241,8 @@ public record GroupObservation(
           closedNodes,
           replacement,
           invalidEdit,
-          nodes);
+          nodes,
+          clockAhead);
     }
 
     /** The group's object at this site, even if its spec is invalid. */

@@ -83,7 +83,7 @@ record DoubleRuns(GroupObservation observed) {
             here -> here.power() == Power.UP && EmergencyAftermath.canWrite(observed, active, here))
         .filter(here ->
             EmergencyAftermath.canWrite(observed, standby, there)
-                || startOf(there).isAfter(startOf(here)))
+                || startOf(standby, there).isAfter(startOf(active, here)))
         .isPresent();
   }
 
@@ -91,7 +91,7 @@ record DoubleRuns(GroupObservation observed) {
     return active()
         .filter(site ->
             member(site, vm)
-                .filter(here -> here.instance().isPresent() && !startOf(here).isAfter(since))
+                .filter(here -> here.instance().isPresent() && !startOf(site, here).isAfter(since))
                 .isEmpty())
         .isPresent();
   }
@@ -106,7 +106,7 @@ record DoubleRuns(GroupObservation observed) {
     return site.members().stream().filter(member -> member.name().equals(vm)).findFirst();
   }
 
-  private static Instant startOf(Member vm) {
-    return vm.instance().orElseThrow().meta().createdAt();
+  private static Instant startOf(Site site, Member vm) {
+    return site.creationOf(vm.instance().orElseThrow().meta());
   }
 }
