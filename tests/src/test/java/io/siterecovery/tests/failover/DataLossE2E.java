@@ -120,6 +120,37 @@ class DataLossE2E {
   }
 
   @Test
+  void a_crash_under_protocol_a_is_reported_until_a_failover_has_said_it() {
+    try (var in =
+        new FailoverWorld((folder, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(folder, home, stop, boot, VMS))) {
+      var pgctl = new PgctlPrompt(in.world);
+      in.primary.apply(FailoverWorld.group(CANONICAL, NAMESPACE, ASYNC, ASYNC));
+      FailoverWorld.healthy(in.primary, NAMESPACE, ASYNC);
+
+      in.world.powerOff("cluster1");
+      in.world.powerOn("cluster1");
+      eventually(() ->
+          assertThat(in.primary.field("pg", ASYNC, NAMESPACE, "{.status.findings[*].reason}"))
+              .contains("EarlierCrash"));
+      FailoverWorld.healthy(in.primary, NAMESPACE, ASYNC);
+
+      Kubectl.Answer there = pgctl.type("failover async -n production --yes");
+      assertThat(there.code()).as(there.text()).isZero();
+      assertThat(there.text().replaceAll("\\s+", " "))
+          .contains("none; async may have lost writes in an earlier crash");
+      FailoverWorld.healthy(in.dr, NAMESPACE, ASYNC);
+
+      Kubectl.Answer back = pgctl.type("failback async -n production --yes");
+      assertThat(back.code()).as(back.text()).isZero();
+      FailoverWorld.healthy(in.primary, NAMESPACE, ASYNC);
+      assertThat(pgctl.type("failover async -n production --dry-run").text())
+          .contains("Data loss: none")
+          .doesNotContain("crash");
+    }
+  }
+
+  @Test
   void a_user_can_accept_marked_blocks_and_evacuate_a_running_site() {
     try (var in =
         new FailoverWorld((folder, home, stop, boot) ->
