@@ -96,8 +96,10 @@ class RealKubernetesIT {
     String advice =
         kubectl("dr", "get %s -o jsonpath='%s'".formatted(GROUP, OWNED.formatted("message")));
     Matcher command =
-        Pattern.compile("kubectl (delete groupownership \\S+ -n [-\\w]+)").matcher(advice);
+        Pattern.compile("kubectl (patch groupownership .* -p '[^']+')").matcher(advice);
     assertThat(command.find()).as(advice).isTrue();
+    assertThatThrownBy(() -> kubectl("quorum", "delete groupownership staging.web-tier -n dr-prod"))
+        .hasMessageContaining("pgctl unfreeze");
     kubectl("quorum", command.group(1));
     waitFor("dr", GROUP, OWNED.formatted("reason"), "Held");
 
@@ -150,6 +152,24 @@ class RealKubernetesIT {
 
     String result = "{.status.result} {.status.decisions[0].user}";
     waitFor("quorum", run, result, "Verified admin");
+  }
+
+  @Test
+  @Order(4)
+  void a_pod_on_a_protected_pvc_is_refused_only_at_the_standby_site() throws Exception {
+    String pvc = kubectl("dr", "get vm web-vm-1 -o jsonpath='{..claimName}'").split(" ", 2)[0];
+    String pod =
+        """
+        create --dry-run=server -f - <<EOF
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "reader"}, "spec": {
+          "containers": [{"name": "reader", "image": "reader"}],
+          "volumes": [{"name": "disk", "persistentVolumeClaim": {"claimName": "%s"}}]}}
+        EOF\
+        """;
+    assertThatThrownBy(() -> kubectl("dr", pod.formatted(pvc)))
+        .hasMessageContainingAll("PVC staging/" + pvc, "pgctl test");
+    assertThat(kubectl("dr", pod.formatted("unprotected"))).contains("created");
+    assertThat(kubectl("primary", pod.formatted(pvc))).contains("created");
   }
 
   private static String request(String kind, String user, String spec) {

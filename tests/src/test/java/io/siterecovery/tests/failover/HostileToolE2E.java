@@ -40,7 +40,7 @@ class HostileToolE2E {
   }
 
   @Test
-  void never_gets_a_second_running_vm_with_the_admission_policy_or_without() {
+  void never_gets_a_second_running_vm() {
     in.primary.apply(
         group(CANONICAL, "production", "production-app", "app-server-1", "app-server-2"));
     healthy(in.primary, "production", "production-app");
@@ -53,14 +53,14 @@ class HostileToolE2E {
     in.dr.apply(failover(CANONICAL, "production", "back", "production-app", "cluster1"));
     completes(in.dr, "production", "back");
 
-    // Without the admission policy the control plane stops the VMs that the tool starts. Until
-    // then DRBD refuses a second Primary, unless the volume may be attached to two nodes.
     in.primary.ok("delete", "validatingadmissionpolicy", "site-recovery-fence-prod");
-    in.world.drbd().shareable(false);
+    in.primary.apply(failover(CANONICAL, "production", "unfenced", "production-app", "dr"));
+    in.primary.ok(
+        "wait", "failover/unfenced", "-n", "production", "--for=jsonpath={.status.state}=Failed", "--timeout=300s");
+    assertThat(in.primary.field("failover", "unfenced", "production", "{.status.message}"))
+        .contains("cluster1 does not enforce the fence");
     healthy(in.primary, "production", "production-app");
-    moveUnderFire("fought-again");
-    in.world.drbd().shareable(true);
-    assertThat(phase(in.dr, "production", "app-server-1")).isEqualTo("Running");
+    assertThat(phase(in.dr, "production", "app-server-1")).isEmpty();
   }
 
   private String migrated(String manifest) {

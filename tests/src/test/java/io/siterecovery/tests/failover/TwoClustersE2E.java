@@ -62,9 +62,10 @@ class TwoClustersE2E {
       signal("CONT", controlPlane);
       await()
           .atMost(TIMEOUT)
-          .until(() -> owned(in).contains("kubectl delete groupownership ledger.shop"));
+          .until(() -> owned(in).contains("kubectl patch groupownership ledger.shop"));
       assertThat(phase(in.primary, NAMESPACE, "shop")).isEqualTo("Running");
-      in.quorum.ok("delete", "groupownership", "ledger.shop", "-n", QUORUM, "--timeout=60s");
+      String patch = owned(in).replaceFirst("(?s).* -p '([^']+)'.*", "$1");
+      in.quorum.ok("patch", "groupownership", "ledger.shop", "-n", QUORUM, "--type=merge", "-p", patch);
       healthy(in.primary, NAMESPACE, "shop");
       // The VMI of the guest that lost power stays until KubeVirt has started there.
       await().atMost(TIMEOUT).until(() -> phase(in.dr, NAMESPACE, "shop"), String::isEmpty);

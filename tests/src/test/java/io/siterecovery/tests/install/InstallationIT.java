@@ -406,7 +406,7 @@ class InstallationIT {
             "kubectl get pg web-tier -n staging -o"
                 + " jsonpath='{.status.conditions[?(@.type==\"Owned\")].message}'");
     Matcher command =
-        Pattern.compile("kubectl delete groupownership \\S+ -n [-\\w]+").matcher(advice);
+        Pattern.compile("kubectl patch groupownership .* -p '[^']+'").matcher(advice);
     assertThat(command.find()).as(advice).isTrue();
     in.quorum.type(command.group());
     primary.type(WAIT.formatted("activeCluster", "cluster1") + GROUP);

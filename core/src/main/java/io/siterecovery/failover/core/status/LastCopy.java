@@ -29,7 +29,7 @@ public record LastCopy(String site, Subject object) {
     Subject first = copies.getFirst();
     String recover =
         isVm(first)
-            ? "To recover %s, start it on %s and add it to a group: %s"
+            ? "To recover %s, create it again if its PVCs still exist at the other site. Otherwise, start it on %s and add it to a group: %s"
                 .formatted(
                     first.id(),
                     site,
