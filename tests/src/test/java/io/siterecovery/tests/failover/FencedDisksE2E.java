@@ -51,13 +51,13 @@ class FencedDisksE2E {
 
   @RegisterExtension
   static final SharedWorld<FailoverWorld> WORLD =
-      Worlds.quickstart().requiring(vmsFor(NAMESPACE, "fenced", "fenced-vm"));
+      Worlds.quickstart().requiring(vmsFor(NAMESPACE, "fenced", "database-primary"));
 
   @Test
   void the_fence_follows_the_group(FailoverWorld in) {
-    in.primary.apply(group(CANONICAL, NAMESPACE, "fenced", "fenced-vm"));
+    in.primary.apply(group(CANONICAL, NAMESPACE, "fenced", "database-primary"));
     healthy(in.primary, NAMESPACE, "fenced");
-    String pvc = in.primary.field("vm", "fenced-vm", NAMESPACE, "{..claimName}");
+    String pvc = in.primary.field("vm", "database-primary", NAMESPACE, "{..claimName}");
     isOpenOnlyAt(in.primary, in.dr, pvc, "cluster1");
 
     in.primary.apply(failover(CANONICAL, NAMESPACE, "fenced-away", "fenced", "dr"));
