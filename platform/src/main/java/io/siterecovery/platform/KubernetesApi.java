@@ -76,7 +76,8 @@ public interface KubernetesApi {
       ResourceKind kind, String namespace, String name, JsonPatch patch);
 
   /** Tests a creation, admission policies included. Nothing is stored. */
-  Future<GenericKubernetesResource> dryRunCreate(ResourceKind kind, GenericKubernetesResource object);
+  Future<GenericKubernetesResource> dryRunCreate(
+      ResourceKind kind, GenericKubernetesResource object);
 
   /** Tests a patch, admission policies included. Nothing is stored. */
   Future<GenericKubernetesResource> dryRunPatch(

@@ -1,7 +1,7 @@
 package io.siterecovery.common;
-import io.siterecovery.model.FenceEntries;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.FencingAnnotation;
 import io.siterecovery.model.GroupOwnershipSpec;
 import io.siterecovery.model.StartGuard;

@@ -61,7 +61,10 @@ public record FailoverStatus(
         @Nullable String sourceCluster,
     @Schema(value = "Name of the target cluster.", maxLength = Names.SUBDOMAIN_LENGTH)
         @Nullable String targetCluster,
-    @Schema(value = "Progress of each VM in the group.", maxItems = Names.MEMBERS + UnprotectedVm.MAX_ENTRIES, key = "name")
+    @Schema(
+            value = "Progress of each VM in the group.",
+            maxItems = Names.MEMBERS + UnprotectedVm.MAX_ENTRIES,
+            key = "name")
         @Nullable List<MemberProgress> virtualMachines,
     @Schema("Data loss caused by the failover.") @Nullable DataLoss dataLoss,
     @Schema("Internal state that the control plane uses to resume after a " + "restart.")
@@ -320,7 +323,9 @@ public record FailoverStatus(
           @Nullable String refusalMessage,
       @Schema(
               value = "VMs that this failover does not recover.",
-              maxItems = Names.MEMBERS + UnprotectedVm.MAX_ENTRIES, key = "name") @Nullable List<LeftBehind> leftBehind,
+              maxItems = Names.MEMBERS + UnprotectedVm.MAX_ENTRIES,
+              key = "name")
+          @Nullable List<LeftBehind> leftBehind,
       @Schema(value = "Suggested next step after the failure.", maxLength = 32768)
           @Nullable String refusalNext,
       @Schema(value = "Observations that led to the failure, one per entry.", maxItems = 16)

@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * The admission policies of one deployment on a workload cluster. The first enforces the
- * {@link FenceEntries} in each namespace's {@link ApiGroups#FENCE} ConfigMap. It denies starting a
- * listed VM, and creating any VMI, pod or clone that names a listed PVC. Halting a VM is still
- * allowed. The second lets only the deployment's account modify that ConfigMap, except when
- * its namespace is being deleted. The others are {@link OrdererPolicy}, {@link MigrationPolicy} and
- * {@link StartGuardPolicy}.
+ * The admission policies of one deployment on a workload cluster. The first enforces the {@link
+ * FenceEntries} in each namespace's {@link ApiGroups#FENCE} ConfigMap. It denies starting a listed
+ * VM, and creating any VMI, pod or clone that names a listed PVC. Halting a VM is still allowed.
+ * The second lets only the deployment's account modify that ConfigMap, except when its namespace is
+ * being deleted. The others are {@link OrdererPolicy}, {@link MigrationPolicy} and {@link
+ * StartGuardPolicy}.
  *
  * <p>They are installed up front, because a new policy takes a second to become effective, whereas
  * a change to the ConfigMap applies to the next write. The deployment's account is not exempt.
@@ -47,8 +47,9 @@ public final class FencePolicy {
    * @return policies first, then their bindings; each has the label {@link
    *     ApiGroups#DEPLOYMENT_LABEL}, so one request finds all of a kind
    */
-  public static List<PolicyObject> of(String deployment, List<String> namespaces, String account, String otherSite) {
- String fence = fenceName(deployment);
+  public static List<PolicyObject> of(
+      String deployment, List<String> namespaces, String account, String otherSite) {
+    String fence = fenceName(deployment);
     String guard = guardName(deployment);
     String orderer = OrdererPolicy.name(deployment);
     String migration = MigrationPolicy.name(deployment);
@@ -116,7 +117,6 @@ public final class FencePolicy {
     }
   }
 
-
   private static PolicyObject fence(String name, List<String> namespaces, String otherSite) {
     ObjectNode policy = object(ResourceKind.ADMISSION_POLICY, name);
     ObjectNode spec = policy.putObject("spec").put("failurePolicy", "Fail");
@@ -147,7 +147,8 @@ public final class FencePolicy {
         variables,
         "claims",
         "variables.kind == 'ConfigMap' ? [] : variables.kind == 'PersistentVolumeClaim' ? %s + %s : %s"
-            .formatted(clonedPvc("dataSource"), clonedPvc("dataSourceRef"), pvcs("variables.guest")));
+            .formatted(
+                clonedPvc("dataSource"), clonedPvc("dataSourceRef"), pvcs("variables.guest")));
     variable(
         variables,
         "isHolder",
@@ -210,7 +211,6 @@ public final class FencePolicy {
     return "%1$s.map(name, '%2$s' + (size(name) > %3$d ? string(name).substring(0, %3$d) : string(name)))"
         .formatted(claims, prefix, FenceEntries.MAX_NAME);
   }
-
 
   private static PolicyObject guard(String name, List<String> namespaces, String account) {
     ObjectNode policy = object(ResourceKind.ADMISSION_POLICY, name);

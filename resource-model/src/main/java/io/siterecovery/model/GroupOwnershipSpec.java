@@ -80,7 +80,6 @@ public record GroupOwnershipSpec(
       @Schema(value = "PVCs that lead to its replicated disks at either site.", maxItems = 1024)
           List<String> claims) {}
 
-
   @Rule(
       value =
           "(has(self.at) ? 1 : 0) + (has(self.moving) ? 1 : 0)"

@@ -29,7 +29,9 @@ public final class StartGuardPolicy {
     spec.putObject("paramKind").put("apiVersion", "v1").put("kind", "Node");
     ArrayNode rules = FencePolicy.constraints(spec, namespaces);
     FencePolicy.rule(rules, "", "v1", "pods/binding", "CREATE")
-        .withArray("resources").add("bindings").add("pods");
+        .withArray("resources")
+        .add("bindings")
+        .add("pods");
     FencePolicy.rule(rules, "kubevirt.io", "*", "virtualmachineinstances", "UPDATE")
         .withArray("resources")
         .add("virtualmachineinstances/status");
@@ -78,7 +80,8 @@ public final class StartGuardPolicy {
                 + " : %s && (variables.vms == '%s' || (',' + variables.vms + ',').contains(variables.entry)) ? []"
                 + " : %s.map(entry, ',' + entry + ',')")
             .formatted(
-                IS_LAUNCHER, StartGuard.ALL,
+                IS_LAUNCHER,
+                StartGuard.ALL,
                 FencePolicy.entries(FencePolicy.pvcs("object.spec"), FenceEntries.CLAIM)));
     FencePolicy.variable(variables, "manual", annotation("params", ApiGroups.DRBD_RELEASE));
     FencePolicy.variable(
@@ -113,7 +116,6 @@ public final class StartGuardPolicy {
     return "variables.entries.exists(entry, variables.%1$s == '%2$s' || (',' + variables.%1$s + ',').contains(entry))"
         .formatted(variable, StartGuard.ALL);
   }
-
 
   private StartGuardPolicy() {}
 }

@@ -1,6 +1,7 @@
 package io.siterecovery.platform.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.model.ResourceKind;
@@ -24,6 +25,7 @@ import io.vertx.junit5.VertxExtension;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -48,15 +50,7 @@ class ManyWatchesTest {
   void calls_complete_and_probes_check_each_connection(Vertx vertx, @TempDir Path dir)
       throws Exception {
     TestAuthority authority = new TestAuthority(dir);
-    HttpServer server = ClusterScene.get(listen(vertx, authority));
-    Kubeconfig kubeconfig =
-        new Kubeconfig(
-            URI.create("https://localhost:" + server.actualPort()),
-            authority.certificatePem(),
-            new Kubeconfig.Credential.Token(SecretText.of("token")),
-            null);
-    try (KubernetesCluster cluster =
-        KubernetesCluster.of(vertx, "cluster1", kubeconfig, DEADLINE, null)) {
+    try (KubernetesCluster cluster = connect(vertx, authority)) {
       for (int i = 0; i < WATCHES; i++) {
         cluster.follow(ResourceKind.LEASE, "ns", Selector.named("lease-" + i), new Nothing());
       }
@@ -68,6 +62,29 @@ class ManyWatchesTest {
       ClusterScene.get(cluster.probe(DEADLINE));
       assertThat(probed).containsAll(watched);
     }
+  }
+
+  /** Header names are in lower case with HTTP/2. */
+  @Test
+  void the_list_before_a_watch_sets_the_clock(Vertx vertx, @TempDir Path dir) throws Exception {
+    try (KubernetesCluster cluster = connect(vertx, new TestAuthority(dir))) {
+      cluster.follow(ResourceKind.LEASE, "ns", Selector.ALL, new Nothing());
+      await().atMost(DEADLINE).until(() -> !watched.isEmpty());
+
+      Instant noon = Instant.parse("2001-01-01T12:00:00Z");
+      assertThat(cluster.clock().instant()).isBetween(noon, noon.plusSeconds(3_600));
+    }
+  }
+
+  private KubernetesCluster connect(Vertx vertx, TestAuthority authority) throws Exception {
+    HttpServer server = ClusterScene.get(listen(vertx, authority));
+    Kubeconfig kubeconfig =
+        new Kubeconfig(
+            URI.create("https://localhost:" + server.actualPort()),
+            authority.certificatePem(),
+            new Kubeconfig.Credential.Token(SecretText.of("token")),
+            null);
+    return KubernetesCluster.of(vertx, "cluster1", kubeconfig, DEADLINE, null);
   }
 
   private Future<HttpServer> listen(Vertx vertx, TestAuthority authority) {
@@ -100,6 +117,7 @@ class ManyWatchesTest {
       if ("/version".equals(request.path())) {
         probed.add(request.connection());
       }
+      request.response().putHeader("date", "Mon, 01 Jan 2001 12:00:00 GMT");
       request.response().end("{\"items\":[],\"metadata\":{\"resourceVersion\":\"1\"}}");
     }
   }
