@@ -1,5 +1,4 @@
 package io.siterecovery.failover.adapter;
-import java.util.TreeMap;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -153,18 +153,27 @@ public final class FencePolicies {
   }
 
   /** Whether a cluster's API server enforces all of these entries of a namespace's fence now. */
-  public static Future<Boolean> enforces(KubernetesApi cluster, String namespace, Set<String> entries) {
+  public static Future<Boolean> enforces(
+      KubernetesApi cluster, String namespace, Set<String> entries) {
     Map<String, String> data = new TreeMap<>();
     entries.forEach(entry -> data.put(entry, ""));
     return cluster
         .dryRunCreate(
             ResourceKind.CONFIG_MAP,
             ResponseFacts.object(
-                ResourceKind.CONFIG_MAP, namespace, FencePolicy.PROBE, Map.of(), Map.of("data", data)))
+                ResourceKind.CONFIG_MAP,
+                namespace,
+                FencePolicy.PROBE,
+                Map.of(),
+                Map.of("data", data)))
         .map(false)
         .recover(e ->
-            is(e, Reason.FORBIDDEN) || is(e, Reason.INVALID) || is(e, Reason.NOT_FOUND) || is(e, Reason.ALREADY_EXISTS)
-                ? Future.succeededFuture(String.valueOf(e.getMessage()).contains(FencePolicy.DENIAL))
+            is(e, Reason.FORBIDDEN)
+                    || is(e, Reason.INVALID)
+                    || is(e, Reason.NOT_FOUND)
+                    || is(e, Reason.ALREADY_EXISTS)
+                ? Future.succeededFuture(
+                    String.valueOf(e.getMessage()).contains(FencePolicy.DENIAL))
                 : Future.failedFuture(e));
   }
 

@@ -44,7 +44,8 @@ public final class FenceWrites {
       Promise<Void> done) {
 
     boolean isStillValid(Map<String, String> tokens) {
-      return entries.stream().allMatch(entry -> Objects.equals(observed.get(entry), tokens.get(entry)));
+      return entries.stream()
+          .allMatch(entry -> Objects.equals(observed.get(entry), tokens.get(entry)));
     }
   }
 

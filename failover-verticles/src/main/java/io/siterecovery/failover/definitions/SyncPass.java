@@ -1,12 +1,10 @@
 package io.siterecovery.failover.definitions;
-import java.util.Map;
-import java.util.HashMap;
-import io.siterecovery.failover.adapter.FencePolicies;
 
 import static io.vertx.core.Future.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.NetworkUsers;
 import io.siterecovery.failover.adapter.ObjectUsers;
 import io.siterecovery.failover.capability.DeploymentServices;
@@ -36,7 +34,9 @@ import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -66,7 +66,7 @@ final class SyncPass {
   private final Ownership decidedOn;
   private final KeptAddresses addresses;
   private final Map<String, Future<Boolean>> fenced = new HashMap<>();
- private @Nullable Future<Boolean> ownershipUnchanged;
+  private @Nullable Future<Boolean> ownershipUnchanged;
 
   SyncPass(
       DeploymentServices services,
@@ -302,15 +302,22 @@ final class SyncPass {
     ResourceKind kind = pair.id().kind();
     ClusterId to = memory.direction.to();
     Set<String> entries =
-        observed.site(to).flatMap(site -> site.member(pair.vm())).map(Member::diskEntries).orElse(Set.of());
+        observed
+            .site(to)
+            .flatMap(site -> site.member(pair.vm()))
+            .map(Member::diskEntries)
+            .orElse(Set.of());
     if (entries.isEmpty()
-        || !(kind.equals(ResourceKind.PERSISTENT_VOLUME) || kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM))) {
+        || !(kind.equals(ResourceKind.PERSISTENT_VOLUME)
+            || kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM))) {
       return create.get();
     }
     return fenced
         .computeIfAbsent(
             pair.vm(),
-            _ -> FencePolicies.enforces(services.ports().cluster(to.name()), group.namespace(), entries))
+            _ ->
+                FencePolicies.enforces(
+                    services.ports().cluster(to.name()), group.namespace(), entries))
         .compose(holds -> {
           if (holds) {
             return create.get();

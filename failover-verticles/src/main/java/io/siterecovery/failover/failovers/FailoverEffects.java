@@ -29,11 +29,9 @@ public final class FailoverEffects {
   private final Ports ports;
   private final FencePolicies policies;
 
-
   public FailoverEffects(Ports ports, FencePolicies policies) {
     this.ports = ports;
     this.policies = policies;
-    
   }
 
   /**
@@ -54,9 +52,6 @@ public final class FailoverEffects {
                 ? Future.succeededFuture(Fence.HOLDS)
                 : policies.check(cluster).map(there -> there ? Fence.UNTRIED : Fence.NOT_ENFORCED));
   }
-
-
-
 
   /**
    * Reads the end offset of each site's agent topic. The topic name comes from the cluster's
@@ -84,14 +79,6 @@ public final class FailoverEffects {
     return RunningVms.inspect(
         ports.cluster(site.cluster().name()), group.namespace(), vms, volumes);
   }
-
-
-
-
-
-
-
-
 
   private Future<?> topicEnds(Site site, GroupObservation observed, Map<String, Long> ends) {
     Set<String> siteIds =

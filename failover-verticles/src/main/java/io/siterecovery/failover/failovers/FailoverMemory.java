@@ -67,9 +67,7 @@ final class FailoverMemory {
     return known;
   }
 
-  /**
-   * Gives up if the policy exists but is still not enforced after the timeout.
-   */
+  /** Gives up if the policy exists but is still not enforced after the timeout. */
   void fenceTried(Fence found, Instant now) {
     Instant since = Objects.requireNonNullElse(fenceTriedSince, now);
     fenceTriedSince = since;

@@ -42,7 +42,11 @@ public final class GroupEffects {
       case GroupEffect.UnpinRevisions e -> vms.unpin(group, e);
       case GroupEffect.Fence e ->
           fences.fence(
-              e.cluster(), group.namespace(), e.observed(), e.entries(), e.fencingToken().toString());
+              e.cluster(),
+              group.namespace(),
+              e.observed(),
+              e.entries(),
+              e.fencingToken().toString());
       case GroupEffect.Unfence e ->
           fences.unfence(e.cluster(), group.namespace(), e.observed(), e.entries());
       case GroupEffect.MakeCopy e -> objects.makeCopy(group, e);

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.groups;
-import io.siterecovery.failover.view.LeftoverClaim;
 
 import static io.vertx.core.Future.await;
 
@@ -12,6 +11,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.failover.view.LeftoverClaim;
 import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.platform.Urgency;
 import io.vertx.core.Future;
@@ -25,7 +25,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes each {@link LeftoverFence} and {@link LeftoverClaim}. It works by namespace, because their groups may be gone. */
+/**
+ * Removes each {@link LeftoverFence} and {@link LeftoverClaim}. It works by namespace, because
+ * their groups may be gone.
+ */
 public final class LeftoverFences implements Capability {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeftoverFences.class);
@@ -65,7 +68,7 @@ public final class LeftoverFences implements Capability {
         enqueueIfLeftover(namespace, vms);
       } else if (change instanceof Change.GroupSpec(var group, var vms)) {
         enqueueIfLeftover(group.namespace(), vms);
-queue.enqueueAfter(group.namespace(), CLAIMS_DELAY);
+        queue.enqueueAfter(group.namespace(), CLAIMS_DELAY);
       } else if (change instanceof Change.Namespace(var name)) {
         queue.enqueue(name);
       }

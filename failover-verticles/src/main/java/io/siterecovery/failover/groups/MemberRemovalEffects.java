@@ -1,7 +1,4 @@
 package io.siterecovery.failover.groups;
-import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
-import io.siterecovery.failover.view.LeftoverClaim;
-import io.siterecovery.model.FenceEntries;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,14 +10,17 @@ import io.siterecovery.failover.adapter.FenceWrites;
 import io.siterecovery.failover.adapter.GroupObjects;
 import io.siterecovery.failover.adapter.OwnershipStore;
 import io.siterecovery.failover.adapter.ResponseFacts;
+import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
 import io.siterecovery.failover.core.deletion.Workloads.Used;
 import io.siterecovery.failover.core.group.membership.AffinityPolicy;
 import io.siterecovery.failover.core.group.membership.MemberRemoval;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.failover.view.LeftoverClaim;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.vertx.core.Future;
@@ -114,7 +114,8 @@ public final class MemberRemovalEffects {
   Future<?> unfence(LeftoverClaim claim) {
     String namespace = claim.group().namespace();
     ObjectRef pvc =
-        new ObjectRef(ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, FenceEntries.name(claim.entry()));
+        new ObjectRef(
+            ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, FenceEntries.name(claim.entry()));
     Future<Boolean> primary = isCurrent(ports.primary(), pvc);
     Future<Boolean> dr = isCurrent(ports.dr(), pvc);
     return Future.all(primary, dr)
@@ -128,7 +129,8 @@ public final class MemberRemovalEffects {
     String seen = view.resourceVersion(cluster.name(), object);
     return cluster
         .get(object.kind(), object.namespace(), object.name())
-        .map(found -> seen.equals(found.map(it -> it.getMetadata().getResourceVersion()).orElse("")));
+        .map(found ->
+            seen.equals(found.map(it -> it.getMetadata().getResourceVersion()).orElse("")));
   }
 
   private Future<Set<String>> absent(ClusterId at, String namespace, Set<String> vms) {

@@ -224,7 +224,8 @@ public final class MemberRemovals implements Capability {
       case Step.Hold h -> "fence and halt on " + h.at();
       case Step.Delete d -> "delete the synced resources of " + d.vm().name() + " on " + d.at();
       case Step.RemoveToken t -> "remove the fencing token from " + t.vm() + " on " + t.at();
-      case Step.Unfence u -> "unfence " + u.entries() + " on " + u.at(); case Step.UnfenceLast u -> "unfence " + u.vms() + " on " + u.at();
+      case Step.Unfence u -> "unfence " + u.entries() + " on " + u.at();
+      case Step.UnfenceLast u -> "unfence " + u.vms() + " on " + u.at();
       case Step.Forget f -> "remove " + f.vms() + " from the GroupOwnership";
       case Step.RetireOwnership _ -> "retire the GroupOwnership, keeping its history";
       case Step.ForgetOwnership _ -> "delete the GroupOwnership";

@@ -229,7 +229,9 @@ public final class ProtectionGroups implements Capability {
         && write.observed().ownership().owner() instanceof Owner.Unclaimed;
   }
 
-  /** A VM that is fenced at the standby site can fail over, so the start guard has to list it first. */
+  /**
+   * A VM that is fenced at the standby site can fail over, so the start guard has to list it first.
+   */
   private static boolean addsMembers(GroupEffect effect, GroupObservation observed) {
     return effect instanceof GroupEffect.Fence fence
         && observed

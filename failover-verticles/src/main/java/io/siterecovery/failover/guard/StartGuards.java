@@ -54,11 +54,11 @@ import org.slf4j.LoggerFactory;
  * has to take effect without any process of ours.
  *
  * <p>A reboot changes one thing by itself: the kubelet reports a new boot ID. So this class keeps a
- * {@link StartGuard} on each namespace with groups, at both sites. It lists the protected VMs and PVCs, the
- * boot IDs that are <em>released</em>, and the VMs that are <em>held</em>. An admission policy in
- * the site's own API server lets a protected VM start only if the boot ID of every node is released
- * and the VM is not held. One unreleased boot closes the whole site, because a node that is still
- * off looks Ready with its old boot ID.
+ * {@link StartGuard} on each namespace with groups, at both sites. It lists the protected VMs and
+ * PVCs, the boot IDs that are <em>released</em>, and the VMs that are <em>held</em>. An admission
+ * policy in the site's own API server lets a protected VM start only if the boot ID of every node
+ * is released and the VM is not held. One unreleased boot closes the whole site, because a node
+ * that is still off looks Ready with its old boot ID.
  *
  * <h2>The invariant</h2>
  *
@@ -368,7 +368,8 @@ public final class StartGuards implements Capability {
    * down, when it is too late to guard it here. Until it joins, it is released with each boot.
    */
   private Set<String> withStandbyCopy(ClusterId site, String namespace) {
-    Set<String> here = services.view().list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace).keySet();
+    Set<String> here =
+        services.view().list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace).keySet();
     return views.sites().stream()
         .filter(other -> !other.equals(site))
         .flatMap(other -> services.view().fence(other.name(), namespace).stream())
@@ -376,9 +377,6 @@ public final class StartGuards implements Capability {
         .filter(here::contains)
         .collect(Collectors.toSet());
   }
-
-
-
 
   private Future<Object> write(ClusterId site, String namespace, Optional<StartGuard> next) {
     LOG.atInfo()

@@ -65,7 +65,7 @@ public final class ProtectionRequests implements Capability {
   private final ProtectionObserver observer;
   private final VolumeWrites volumes;
   private final ChosenNodes nodes;
- private final ReplicaFences fences;
+  private final ReplicaFences fences;
   private final VolumeMirror mirror;
   private final SyncRateEstimator pace = new SyncRateEstimator();
   private final RestartLock restarts = new RestartLock();
@@ -89,7 +89,7 @@ public final class ProtectionRequests implements Capability {
     this.volumes = new VolumeWrites(ports, view, observer);
     this.nodes = new ChosenNodes(ports, view, services.views(), observer);
     this.fences = new ReplicaFences(services, observer);
- this.mirror = new VolumeMirror(ports, view, observer);
+    this.mirror = new VolumeMirror(ports, view, observer);
     this.queue = runtime.queue(_ -> Urgency.NORMAL, this::reconcile);
     PolicyReports reports = new PolicyReports(ports, view, subjects);
     this.policies =
@@ -186,7 +186,8 @@ public final class ProtectionRequests implements Capability {
 
   private Optional<Instant> reconcileStep(ObservedRequest request, Instant now) {
     fences.catchUp(request);
- String name = request.name(); List<ObservedRequest> all = requests.cached();
+    String name = request.name();
+    List<ObservedRequest> all = requests.cached();
     ProtectionLimiter turns = new ProtectionLimiter(all, observer::isStarting, now);
     if (skipsValidation(request, turns, now)) {
       return Optional.of(now.plus(RETRY));
@@ -367,8 +368,12 @@ public final class ProtectionRequests implements Capability {
       return Optional.of(observed.now().plus(RETRY));
     }
     // The cutover brings DRBD up at the other site too.
-    if (RestartStep.of(next) == RestartStep.STOPPING && before.step() == null && !fences.ensure(request)) {
-      String waits = "the disks are ready; waiting for %s to enforce their fence".formatted(observer.there(request));
+    if (RestartStep.of(next) == RestartStep.STOPPING
+        && before.step() == null
+        && !fences.ensure(request)) {
+      String waits =
+          "the disks are ready; waiting for %s to enforce their fence"
+              .formatted(observer.there(request));
       if (!waits.equals(before.message())) {
         store(request, before.saying(waits));
       }

@@ -1,15 +1,17 @@
 package io.siterecovery.failover.protection;
-import java.util.TreeSet;
-import java.util.Set;
-import io.siterecovery.failover.core.ownership.GroupId;
-import io.siterecovery.failover.core.ownership.FencingToken;
-import io.siterecovery.failover.view.FencedDisks;
+
+import static io.vertx.core.Future.await;
+
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.capability.DeploymentServices;
-import java.util.stream.Collectors;
-import java.util.Collections;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import static io.vertx.core.Future.await;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.GroupId;
+import io.siterecovery.failover.view.FencedDisks;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Fences the standby replicas of a VM that the DRBD Operator protects. They exist before the VM is
@@ -76,6 +78,10 @@ record ReplicaFences(DeploymentServices services, ProtectionObserver observer) {
   }
 
   private Set<String> fenced(String site, String namespace) {
-    return services.view().fence(site, namespace).map(fence -> fence.claims().keySet()).orElse(Set.of());
+    return services
+        .view()
+        .fence(site, namespace)
+        .map(fence -> fence.claims().keySet())
+        .orElse(Set.of());
   }
 }

@@ -1,20 +1,21 @@
 package io.siterecovery.failover.view;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.common.OperatorModel;
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
+import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.failover.core.fit.CsiDriver;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.view.facts.TenantView;
-import java.util.stream.Stream;
-import java.util.Set;
-import io.siterecovery.model.ResourceKind;
-import io.siterecovery.events.cluster.PersistentVolumeFact;
-import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
-import java.util.Optional;
-import io.siterecovery.common.OperatorModel;
-import java.util.List;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.siterecovery.model.FenceEntries;
-import io.siterecovery.events.cluster.CustomResourceFact;
-import io.siterecovery.failover.core.fit.CsiDriver;
-import java.util.stream.Collectors;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FenceEntries;
+import io.siterecovery.model.ResourceKind;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the PVCs of a namespace at one site that lead to a disk of both sites, so that the fence
@@ -106,7 +107,9 @@ public record FencedDisks(TenantView view, String site, String otherSite, String
         .orElseGet(() -> view.volumesFor(cluster, namespace, claim))
         .stream()
         .flatMap(name ->
-            view.get(PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name).stream())
+            view
+                .get(PersistentVolumeFact.class, cluster, ResourceKind.PERSISTENT_VOLUME, "", name)
+                .stream())
         .toList();
   }
 
@@ -129,7 +132,11 @@ public record FencedDisks(TenantView view, String site, String otherSite, String
 
   private Optional<PersistentVolumeClaimFact> pvc(String cluster, String claim) {
     return view.get(
-        PersistentVolumeClaimFact.class, cluster, ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace, claim);
+        PersistentVolumeClaimFact.class,
+        cluster,
+        ResourceKind.PERSISTENT_VOLUME_CLAIM,
+        namespace,
+        claim);
   }
 
   private Stream<JsonNode> drbdVolumes(String cluster) {

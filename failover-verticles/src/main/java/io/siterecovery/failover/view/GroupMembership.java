@@ -161,8 +161,7 @@ final class GroupMembership {
     Roster roster = of(namespace);
     return Stream.concat(
             roster.naming(vm),
-            roster.unnamed().stream()
-                .filter(group -> register.marked(group).contains(vm)))
+            roster.unnamed().stream().filter(group -> register.marked(group).contains(vm)))
         .findFirst();
   }
 
@@ -193,7 +192,9 @@ final class GroupMembership {
         .filter(other ->
             register
                 .definition(other)
-                .filter(d -> register.hasRecorded(other, vm) || since.map(d.meta().createdAt()::isBefore).orElse(true))
+                .filter(d ->
+                    register.hasRecorded(other, vm)
+                        || since.map(d.meta().createdAt()::isBefore).orElse(true))
                 .filter(d -> GroupRegister.names(d.spec()).contains(vm))
                 .isPresent())
         .map(GroupId::toString)

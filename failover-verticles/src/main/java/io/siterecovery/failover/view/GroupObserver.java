@@ -1,5 +1,4 @@
 package io.siterecovery.failover.view;
-import io.siterecovery.failover.core.group.model.Membership;
 
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ReachabilityFact;
@@ -13,6 +12,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
 import io.siterecovery.failover.core.group.model.GroupObservation.Operation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.Membership;
 import io.siterecovery.failover.core.group.model.PendingMembers;
 import io.siterecovery.failover.core.group.model.RoutineWork;
 import io.siterecovery.failover.core.group.model.UnjoinedVms;
@@ -161,7 +161,8 @@ final class GroupObserver {
         ownership
             .filter(_ -> !isCandidate)
             .map(ObservedOwnership::ownership)
-            .flatMap(o -> Membership.of(listed, o, o.fencingToken(tenant.name(), group))).map(Membership::pending)
+            .flatMap(o -> Membership.of(listed, o, o.fencingToken(tenant.name(), group)))
+            .map(Membership::pending)
             .orElse(PendingMembers.NONE)
             .and(isCandidate ? Map.of() : new Provisioning(group.namespace()).newVms(listed));
     List<Site> sites = listed.stream().map(pending::without).toList();

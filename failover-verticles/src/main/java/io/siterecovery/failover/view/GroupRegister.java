@@ -1,5 +1,4 @@
 package io.siterecovery.failover.view;
-import java.util.TreeSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The groups of a deployment, with their definitions and ownerships. */
@@ -283,9 +283,7 @@ final class GroupRegister {
     return parsedOnQuorumCluster(name).flatMap(ParsedGroup::fault);
   }
 
-  /**
-   * The VMs of a group. Without a definition, these are the VMs that it has not released.
-   */
+  /** The VMs of a group. Without a definition, these are the VMs that it has not released. */
   List<String> members(GroupId group, Optional<Definition> definition) {
     return named(group, definition).orElseGet(() -> marked(group));
   }
@@ -316,7 +314,6 @@ final class GroupRegister {
   boolean hasRecorded(GroupId group, String vm) {
     return ownership(group).filter(observed -> observed.ownership().hasMember(vm)).isPresent();
   }
-
 
   /** The prefix of a group's fencing tokens. */
   String owner(GroupId group) {

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.view;
-import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
@@ -31,6 +30,7 @@ import io.siterecovery.failover.view.facts.Change;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.failover.view.facts.ViewLag;
 import io.siterecovery.model.FailoverSpec.FromSnapshot;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ProtectionGroupSpec.TestSchedule;
 import io.siterecovery.model.ProtectionGroupStatus.PlanStage;
 import io.siterecovery.model.ResourceKind;
@@ -419,8 +419,8 @@ public final class GroupViews {
   }
 
   /**
-   * What the start guard lists for a group, as {@link FenceEntries}: its VMs, former members that it
-   * has not released, and the PVCs of both.
+   * What the start guard lists for a group, as {@link FenceEntries}: its VMs, former members that
+   * it has not released, and the PVCs of both.
    */
   public Set<String> guardedVms(GroupId group) {
     Set<String> vms = new HashSet<>(register.members(group, register.definition(group)));

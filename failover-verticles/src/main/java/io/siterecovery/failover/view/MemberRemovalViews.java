@@ -1,5 +1,4 @@
 package io.siterecovery.failover.view;
-import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
@@ -14,6 +13,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.view.facts.FactIndex;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,7 +42,8 @@ final class MemberRemovalViews {
       fence.claims().entrySet().stream()
           .filter(entry -> FenceEntries.isVm(entry.getKey()))
           .forEach(vm ->
-              vms.computeIfAbsent(FactIndex.owner(vm.getValue()), _ -> new TreeSet<>()).add(vm.getKey()));
+              vms.computeIfAbsent(FactIndex.owner(vm.getValue()), _ -> new TreeSet<>())
+                  .add(vm.getKey()));
       return new Fenced(fence, vms);
     }
   }
@@ -78,8 +79,7 @@ final class MemberRemovalViews {
     GroupId group = observed.group();
     Set<String> named =
         observed.definition().map(d -> Set.copyOf(GroupRegister.names(d.spec()))).orElse(Set.of());
-    List<String> left =
-        register.marked(group).stream().filter(vm -> !named.contains(vm)).toList();
+    List<String> left = register.marked(group).stream().filter(vm -> !named.contains(vm)).toList();
     ExclusiveCopies leavers = new ExclusiveCopies(view, group);
     return new MemberRemoval.Observed(
         observed,
@@ -103,7 +103,8 @@ final class MemberRemovalViews {
       view.fence(site.name(), namespace)
           .ifPresent(fence ->
               vms.apply(fence).stream()
-                  .filter(fence.claims()::containsKey).filter(FenceEntries::isVm)
+                  .filter(fence.claims()::containsKey)
+                  .filter(FenceEntries::isVm)
                   .filter(isInNoGroup)
                   .sorted()
                   .forEach(vm -> leftover(site, namespace, fence, vm).ifPresent(found::add)));
@@ -114,7 +115,9 @@ final class MemberRemovalViews {
   private Optional<LeftoverFence> leftover(
       ClusterId site, String namespace, FenceFact fence, String vm) {
     ClusterId other = sites.getFirst().equals(site) ? sites.getLast() : sites.getFirst();
-    return fencer(namespace, fence, vm).map(group -> new LeftoverFence(
+    return fencer(namespace, fence, vm)
+        .map(group ->
+            new LeftoverFence(
                 group,
                 register.ownership(group).map(ObservedOwnership::ownership),
                 register.definition(group).isPresent(),
@@ -143,7 +146,8 @@ final class MemberRemovalViews {
       for (FenceFact fence : view.fence(site.name(), namespace).stream().toList()) {
         fence.claims().keySet().stream()
             .filter(entry -> !FenceEntries.isVm(entry))
-            .filter(entry -> members.groupsUsing(namespace, FenceEntries.name(entry)).findAny().isEmpty())
+            .filter(entry ->
+                members.groupsUsing(namespace, FenceEntries.name(entry)).findAny().isEmpty())
             .filter(entry -> !disks.opensAtBothSites(entry))
             .sorted()
             .forEach(entry ->

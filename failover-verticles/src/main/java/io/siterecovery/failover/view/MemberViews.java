@@ -1,7 +1,4 @@
 package io.siterecovery.failover.view;
-import java.util.TreeSet;
-import io.siterecovery.failover.core.ownership.FencingToken;
-import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.ConfigurationFact;
@@ -20,9 +17,11 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.group.model.SwappedDisks;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.plan.model.SiteObjectName;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
 import java.util.Collections;
@@ -33,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -127,7 +127,8 @@ final class MemberViews {
         .flatMap(fence -> Stream.ofNullable(fence.claims().get(FenceEntries.ofClaim(claim))))
         .flatMap(token -> FencingToken.parse(token).stream())
         .map(token -> GroupId.ofOwnership(token.group()))
-        .anyMatch(fencer -> !fencer.equals(group) && groupsUsing(namespace, claim).anyMatch(fencer::equals));
+        .anyMatch(fencer ->
+            !fencer.equals(group) && groupsUsing(namespace, claim).anyMatch(fencer::equals));
   }
 
   /** The groups with a VM that names a PVC, at either site. */

@@ -1,6 +1,4 @@
 package io.siterecovery.failover.view;
-import java.util.Map;
-import java.util.HashMap;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -12,7 +10,9 @@ import io.siterecovery.failover.core.ownership.Ownership.Instance;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.model.GroupOwnershipSpec;
 import io.siterecovery.model.GroupOwnershipSpecBuilder;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -43,7 +43,8 @@ public final class Ownerships {
 
   private static List<GroupOwnershipSpec.Member> members(Ownership ownership) {
     return ownership.recorded().entrySet().stream()
-        .map(vm -> new GroupOwnershipSpec.Member(vm.getKey(), vm.getValue().stream().sorted().toList()))
+        .map(vm ->
+            new GroupOwnershipSpec.Member(vm.getKey(), vm.getValue().stream().sorted().toList()))
         .toList();
   }
 
@@ -79,7 +80,8 @@ public final class Ownerships {
                 ? null
                 : ownership.notRecovered().stream().sorted().toList())
         .fromSnapshots(ownership.fromSnapshots().isEmpty() ? null : ownership.fromSnapshots())
-.members(ownership.members().isEmpty() ? null : members(ownership)).build();
+        .members(ownership.members().isEmpty() ? null : members(ownership))
+        .build();
   }
 
   private static DesiredPower parseDesiredState(String value) {

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class FencePoliciesTest {
 
   private static final String NAME = FencePolicy.fenceName("prod");
-  private static final int POLICIES_AND_BINDINGS = FencePolicy.of("prod", List.of(), "", "cluster1").size();
+  private static final int POLICIES_AND_BINDINGS =
+      FencePolicy.of("prod", List.of(), "", "cluster1").size();
 
   private final InMemoryCluster site = new InMemoryCluster(SOURCE.name());
 

@@ -1,9 +1,9 @@
 package io.siterecovery.failover.adapter;
-import io.siterecovery.model.FencePolicy;
-import io.siterecovery.model.ApiGroups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FencePolicy;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.ClusterIdentity;
 import io.siterecovery.platform.Follower;
@@ -259,7 +259,10 @@ public final class InMemoryCluster implements KubernetesApi {
         kept(kind, object.getMetadata().getNamespace() + "/" + ApiGroups.FENCE)
             .map(fence -> KubernetesJson.tree(fence).path("data"))
             .filter(fence ->
-                KubernetesJson.tree(object).path("data").propertyStream().allMatch(entry -> fence.has(entry.getKey())))
+                KubernetesJson.tree(object)
+                    .path("data")
+                    .propertyStream()
+                    .allMatch(entry -> fence.has(entry.getKey())))
             .isPresent();
     return isFenced
         ? Future.failedFuture(new KubernetesFailure(Reason.FORBIDDEN, 403, FencePolicy.DENIAL))

@@ -93,7 +93,7 @@ class MemberRemovalsTest {
   void a_vm_that_left_its_group_is_released_as_soon_as_its_copy_is_gone() {
     machine("east", Map.of(), null);
     machine("west", Map.of(ApiGroups.COPY_OF, "east-uid"), Instant.EPOCH);
-fenceTheCopy();
+    fenceTheCopy();
     MemberRemovals departures = new MemberRemovals(services, _ -> false);
     departures.enqueue(GROUP);
     time.pass(Duration.ofMinutes(1));

@@ -1,6 +1,4 @@
 package io.siterecovery.failover.guard;
-import io.siterecovery.events.cluster.FenceFact;
-import io.siterecovery.model.ApiGroups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +8,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
@@ -23,6 +22,7 @@ import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.guard.BootRelease;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.TenantView;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.StartGuard;

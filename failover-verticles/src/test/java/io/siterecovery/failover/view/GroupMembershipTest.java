@@ -74,13 +74,7 @@ class GroupMembershipTest {
   }
 
   private void own(Owner owner) {
-    Ownership ownership =
-        new Ownership(
-            owner,
-            1,
-            Optional.empty(),
-            Optional.empty(),
-            List.of());
+    Ownership ownership = new Ownership(owner, 1, Optional.empty(), Optional.empty(), List.of());
     view.apply(
         new FactKey(
             FactKey.QUORUM,

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.view;
-import io.siterecovery.events.cluster.ReachabilityFact;
 
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
@@ -11,6 +10,7 @@ import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.CustomResourceFact;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -49,7 +49,8 @@ class LimitsTest {
 
   LimitsTest() {
     view.apply(
-        FactKey.reachability(SOURCE.name()), new ReachabilityFact(true, true, Instant.EPOCH, "", ""));
+        FactKey.reachability(SOURCE.name()),
+        new ReachabilityFact(true, true, Instant.EPOCH, "", ""));
   }
 
   @Test

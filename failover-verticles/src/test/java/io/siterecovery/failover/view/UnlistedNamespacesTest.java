@@ -83,13 +83,7 @@ class UnlistedNamespacesTest {
   }
 
   private void group(String namespace, Owner holder) {
-    Ownership ownership =
-        new Ownership(
-            holder,
-            1,
-            Optional.empty(),
-            Optional.empty(),
-            List.of());
+    Ownership ownership = new Ownership(holder, 1, Optional.empty(), Optional.empty(), List.of());
     report(
         ResourceKind.GROUP_OWNERSHIP,
         namespace + ".g",

@@ -66,8 +66,8 @@ record Adoption(GroupAtSite at, FencingAnnotation token, List<String> notRecover
     spec.put("epoch", token.epoch() + 1);
     // An operation in progress cannot resume: its observations predate the token.
     spec.remove(List.of("operation", "operationName", "meant", "leftBehind"));
- // The record may be older than the members, so the control plane reads them from the sites.
- spec.remove("members");
+    // The record may be older than the members, so the control plane reads them from the sites.
+    spec.remove("members");
     // The ProtectionGroup at that site may still have desiredState: stopped from its time on
     // standby.
     if (at.group().names().stream()

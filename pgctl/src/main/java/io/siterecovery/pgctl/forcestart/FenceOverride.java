@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Removes individual VMs and their PVCs from a site's fence and start guard; all other VMs stay fenced. The policy
- * binding that restricts writes to the control plane is deleted for the duration of the edit. If
- * pgctl dies before restoring it, the control plane restores it.
+ * Removes individual VMs and their PVCs from a site's fence and start guard; all other VMs stay
+ * fenced. The policy binding that restricts writes to the control plane is deleted for the duration
+ * of the edit. If pgctl dies before restoring it, the control plane restores it.
  */
 final class FenceOverride {
   private static final List<String> VERSIONS = List.of("v1", "v1beta1");

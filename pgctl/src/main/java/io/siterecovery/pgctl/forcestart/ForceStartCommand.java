@@ -217,11 +217,9 @@ public final class ForceStartCommand implements Callable<Integer> {
       List<String> entries =
           decision.takenOver().stream().flatMap(vm -> at.entries(vm).stream()).toList();
       FenceOverride.unguard(
-          api,
-          at.newestToken().orElseThrow().deployment(),
-          at.group().namespace(),
-          entries);
- entries.stream().filter(at::isFenced)
+          api, at.newestToken().orElseThrow().deployment(), at.group().namespace(), entries);
+      entries.stream()
+          .filter(at::isFenced)
           .forEach(vm ->
               fenced
                   .computeIfAbsent(

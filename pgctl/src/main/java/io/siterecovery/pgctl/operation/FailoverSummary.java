@@ -68,13 +68,13 @@ public final class FailoverSummary {
           "Failover partially completed: %d of %d VMs not recovered"
               .formatted(left.size(), all.size()));
     }
-    
+
     if (!off.isEmpty()) {
       terminal.println(
           "Still powered off, as before the failover: " + UserText.names(off, name -> name));
     }
     terminal.println(
-        (left.isEmpty() && off.isEmpty() 
+        (left.isEmpty() && off.isEmpty()
                 ? "All VMs now running on "
                 : "All other VMs now running on ")
             + target

@@ -55,8 +55,6 @@ public enum Outcome {
         .toList();
   }
 
-
-
   public static boolean is(FailoverStatus status, String type) {
     return conditions(status).stream()
         .anyMatch(c -> c.type().equals(type) && c.status().equals("True"));

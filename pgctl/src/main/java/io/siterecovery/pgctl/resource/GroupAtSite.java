@@ -1,9 +1,8 @@
 package io.siterecovery.pgctl.resource;
-import java.util.stream.Stream;
-import io.siterecovery.model.FenceEntries;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.FencingAnnotation;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A group with its VMs and its fence, read directly from one workload cluster.
@@ -87,7 +87,9 @@ public record GroupAtSite(Group group, Map<String, JsonNode> vms, JsonNode fence
         Stream.concat(
             volumes
                 .valueStream()
-                .map(one -> one.at("/persistentVolumeClaim/claimName").asText(one.at("/dataVolume/name").asText())),
+                .map(one ->
+                    one.at("/persistentVolumeClaim/claimName")
+                        .asText(one.at("/dataVolume/name").asText())),
             group.members().stream()
                 .filter(member -> member.name().equals(vm))
                 .flatMap(member -> member.disks().keySet().stream()));

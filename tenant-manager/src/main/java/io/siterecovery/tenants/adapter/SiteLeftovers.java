@@ -36,7 +36,8 @@ public record SiteLeftovers(KubernetesCluster site, String deployment, List<Stri
    */
   public void remove(Instant now, DeletionEvents deletions) {
     // Delete the policies first, because one of them protects the fence ConfigMap.
-    for (FencePolicy.PolicyObject policy : FencePolicy.of(deployment, namespaces, "", "").reversed()) {
+    for (FencePolicy.PolicyObject policy :
+        FencePolicy.of(deployment, namespaces, "", "").reversed()) {
       String name = policy.object().at("/metadata/name").asText();
       for (String version : List.of("v1", "v1beta1")) {
         ResourceKind kind = policy.kind().at(version);

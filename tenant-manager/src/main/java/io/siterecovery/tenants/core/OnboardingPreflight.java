@@ -1,7 +1,7 @@
 package io.siterecovery.tenants.core;
-import io.siterecovery.model.FencePolicy;
 
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FencePolicy;
 import io.siterecovery.tenants.core.InspectionResult.Reachable;
 import io.siterecovery.tenants.core.InspectionResult.Rejected;
 import io.siterecovery.tenants.core.InspectionResult.Unreachable;

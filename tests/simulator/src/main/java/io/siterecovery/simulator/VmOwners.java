@@ -262,7 +262,11 @@ final class VmOwners extends ScheduledActions {
     act(
         author.who(),
         () -> "deletes the GroupOwnership of " + group,
-        () -> world.at(World.QUORUM).delete(author,
+        () ->
+            world
+                .at(World.QUORUM)
+                .delete(
+                    author,
                     new ObjectKey(
                         ResourceKind.GROUP_OWNERSHIP,
                         "dr-" + group.deployment(),

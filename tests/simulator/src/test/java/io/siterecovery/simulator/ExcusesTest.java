@@ -121,8 +121,6 @@ class ExcusesTest {
     assertThat(violation()).matches(holds ? "" : "DoubleWritersAreReported.*");
   }
 
-
-
   @ParameterizedTest
   @CsvSource({"3, PowerContested, true", "2, PowerContested, false", "3, NotRunning, false"})
   void a_vm_may_stay_off_after_three_restarts_if_that_is_reported(
@@ -138,8 +136,6 @@ class ExcusesTest {
 
     assertThat(violation().startsWith("DesiredVmsRun")).isNotEqualTo(isExcused);
   }
-
-
 
   private void power(Author author, String site, String vm, boolean on) {
     world

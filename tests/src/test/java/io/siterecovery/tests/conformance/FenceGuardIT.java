@@ -34,7 +34,8 @@ class FenceGuardIT {
     server = KubernetesApiServer.start(vertx, new KubernetesApiServer.Options("site", dir, 0));
     human = as("ada");
     controlPlane = as("control-plane");
-    for (FencePolicy.PolicyObject policy : FencePolicy.of("prod", List.of(), "control-plane", "cluster1")) {
+    for (FencePolicy.PolicyObject policy :
+        FencePolicy.of("prod", List.of(), "control-plane", "cluster1")) {
       String plural = policy.kind().plural();
       made(
           human.post(

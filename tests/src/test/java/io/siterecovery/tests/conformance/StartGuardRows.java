@@ -104,7 +104,8 @@ record StartGuardRows(Target target, String namespace) {
     boot("a", "boot-a2");
     boot("b", "boot-b1");
     guard(Set.of("boot-a1", "boot-b1"), Set.of());
-    for (FencePolicy.PolicyObject policy : FencePolicy.of(namespace, List.of(namespace), "", "cluster1")) {
+    for (FencePolicy.PolicyObject policy :
+        FencePolicy.of(namespace, List.of(namespace), "", "cluster1")) {
       if (policy.object().at("/metadata/name").asText().equals(StartGuardPolicy.name(namespace))) {
         target.create(
             "/apis/admissionregistration.k8s.io/v1/" + policy.kind().plural(),

@@ -1,5 +1,4 @@
 package io.siterecovery.tests.failover;
-import java.util.List;
 
 import static io.siterecovery.tests.failover.FailoverWorld.CANONICAL;
 import static io.siterecovery.tests.failover.FailoverWorld.completes;
@@ -8,6 +7,8 @@ import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
 import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -71,7 +72,8 @@ class FencedDisksE2E {
   private static void isOpenOnlyAt(Kubectl active, Kubectl standby, String pvc, String site) {
     for (String user : USERS) {
       assertThat(created(standby, user.formatted(pvc)))
-          .contains("PVC production/" + pvc, "the active site of its disk is " + site, "pgctl test");
+          .contains(
+              "PVC production/" + pvc, "the active site of its disk is " + site, "pgctl test");
       assertThat(created(standby, user.formatted("unprotected"))).contains("created");
       assertThat(created(active, user.formatted(pvc))).contains("created");
     }

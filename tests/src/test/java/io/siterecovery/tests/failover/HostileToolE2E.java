@@ -56,7 +56,12 @@ class HostileToolE2E {
     in.primary.ok("delete", "validatingadmissionpolicy", "site-recovery-fence-prod");
     in.primary.apply(failover(CANONICAL, "production", "unfenced", "production-app", "dr"));
     in.primary.ok(
-        "wait", "failover/unfenced", "-n", "production", "--for=jsonpath={.status.state}=Failed", "--timeout=300s");
+        "wait",
+        "failover/unfenced",
+        "-n",
+        "production",
+        "--for=jsonpath={.status.state}=Failed",
+        "--timeout=300s");
     assertThat(in.primary.field("failover", "unfenced", "production", "{.status.message}"))
         .contains("cluster1 does not enforce the fence");
     healthy(in.primary, "production", "production-app");

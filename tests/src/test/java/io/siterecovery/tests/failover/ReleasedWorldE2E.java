@@ -301,10 +301,13 @@ class ReleasedWorldE2E {
 
     // Format 13 records the members, and fences their PVCs.
     NetworkSetup.eventually(
-        () -> ownership(in, "moving").at("/spec/members").toString(), "app-server-1", "app-server-2");
+        () -> ownership(in, "moving").at("/spec/members").toString(),
+        "app-server-1",
+        "app-server-2");
     String claim = json(in.dr, "vm", "database-primary").findValue("claimName").asText();
     NetworkSetup.eventually(
-        () -> json(in.dr, "configmap", "site-recovery-fence").path("data").toString(), "pvc_" + claim);
+        () -> json(in.dr, "configmap", "site-recovery-fence").path("data").toString(),
+        "pvc_" + claim);
 
     in.dr.apply(failover(CANONICAL, NAMESPACE, "back", "moved", "cluster1"));
     completes(in.dr, NAMESPACE, "back");

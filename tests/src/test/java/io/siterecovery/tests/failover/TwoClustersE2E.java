@@ -65,7 +65,8 @@ class TwoClustersE2E {
           .until(() -> owned(in).contains("kubectl patch groupownership ledger.shop"));
       assertThat(phase(in.primary, NAMESPACE, "shop")).isEqualTo("Running");
       String patch = owned(in).replaceFirst("(?s).* -p '([^']+)'.*", "$1");
-      in.quorum.ok("patch", "groupownership", "ledger.shop", "-n", QUORUM, "--type=merge", "-p", patch);
+      in.quorum.ok(
+          "patch", "groupownership", "ledger.shop", "-n", QUORUM, "--type=merge", "-p", patch);
       healthy(in.primary, NAMESPACE, "shop");
       // The VMI of the guest that lost power stays until KubeVirt has started there.
       await().atMost(TIMEOUT).until(() -> phase(in.dr, NAMESPACE, "shop"), String::isEmpty);

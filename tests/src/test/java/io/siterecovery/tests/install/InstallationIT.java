@@ -405,8 +405,7 @@ class InstallationIT {
         primary.type(
             "kubectl get pg web-tier -n staging -o"
                 + " jsonpath='{.status.conditions[?(@.type==\"Owned\")].message}'");
-    Matcher command =
-        Pattern.compile("kubectl patch groupownership .* -p '[^']+'").matcher(advice);
+    Matcher command = Pattern.compile("kubectl patch groupownership .* -p '[^']+'").matcher(advice);
     assertThat(command.find()).as(advice).isTrue();
     in.quorum.type(command.group());
     primary.type(WAIT.formatted("activeCluster", "cluster1") + GROUP);

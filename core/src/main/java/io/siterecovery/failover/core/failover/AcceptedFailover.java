@@ -105,7 +105,9 @@ public record AcceptedFailover(
     return more.isEmpty()
         ? this
         : withNotRecovered(
-            Stream.concat(notRecovered.stream(), more.stream().filter(one -> !known.contains(one.vm()))).toList());
+            Stream.concat(
+                    notRecovered.stream(), more.stream().filter(one -> !known.contains(one.vm())))
+                .toList());
   }
 
   AcceptedFailover recalling(Set<String> vms) {

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.failover;
-import io.siterecovery.model.UnprotectedVm;
 
 import io.siterecovery.failover.core.failover.Effect.RemoveTaints;
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
@@ -19,6 +18,7 @@ import io.siterecovery.failover.core.replication.NodeVerdict;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.core.taint.TaintSafety;
+import io.siterecovery.model.UnprotectedVm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ final class AfterTransfer {
     if (observed.target().allRunning()) {
       return Decision.of(completed());
     }
-    
+
     if (observed.target().beginsNextBootStep(s.waiting())) {
       return Decision.of(
           new StartingVms(
@@ -156,7 +156,8 @@ final class AfterTransfer {
     List<ProofGap> mismatches =
         accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
     return mismatches.isEmpty()
-        ? new Completed(accepted.withMoreNotRecovered(NotRecovered.unjoined(accepted, observed)), unjoined())
+        ? new Completed(
+            accepted.withMoreNotRecovered(NotRecovered.unjoined(accepted, observed)), unjoined())
         : new Failed(new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
   }
 
@@ -164,8 +165,6 @@ final class AfterTransfer {
     List<String> vms = observed.target().unjoined().stream().map(UnprotectedVm::name).toList();
     return vms.isEmpty() ? Optional.empty() : Optional.of(VmMessages.notJoined(vms));
   }
-
-
 
   /** The taints that may have blocked VMs. DRBD's agent restores a taint while its cause lasts. */
   private Optional<FailureCause.BlockingTaints> remainingTaints(StartingVms s) {

@@ -1,6 +1,4 @@
 package io.siterecovery.failover.core.failover;
-import java.util.TreeSet;
-import java.util.Set;
 
 import io.siterecovery.failover.core.failover.Effect.ReadTopicEnds;
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
@@ -40,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -365,7 +364,8 @@ public final class FailoverPolicy {
     if (observed.fence() == Fence.NOT_ENFORCED && !accepted.isEmergency()) {
       return rollback.begin(new FailureCause.FenceNotEnforced(accepted.source()));
     }
-    return observed.fence() == Fence.UNTRIED ? stay(s, new TryFence(accepted.source()))
+    return observed.fence() == Fence.UNTRIED
+        ? stay(s, new TryFence(accepted.source()))
         : moveTo(new StoppingVms(accepted, stopDeadline(s.deadline())));
   }
 

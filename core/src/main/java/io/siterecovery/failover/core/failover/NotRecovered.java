@@ -1,7 +1,7 @@
 package io.siterecovery.failover.core.failover;
-import io.siterecovery.failover.core.messages.VmMessages;
 
 import io.siterecovery.failover.core.messages.Message;
+import io.siterecovery.failover.core.messages.VmMessages;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A VM that is not recovered with the rest of its group. A member stays stopped at both sites
- * until a later failover recovers it. A VM that has not joined is left as it is.
+ * A VM that is not recovered with the rest of its group. A member stays stopped at both sites until
+ * a later failover recovers it. A VM that has not joined is left as it is.
  *
  * @param why what was observed, and what to do about it
  */

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.failover;
-import io.siterecovery.model.UnprotectedVm;
 
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.FencingToken;
@@ -12,6 +11,7 @@ import io.siterecovery.failover.core.replication.NodeVerdict;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.taint.Taints;
+import io.siterecovery.model.UnprotectedVm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -68,7 +68,6 @@ public record Observation(
    *
    * @param desired the {@code desiredState} of the group's object there
    * @param lost the whole site is confirmed to be down, not only its API server
-   
    * @param closedNodes nodes that take no new pods because of the start-up taint
    * @param missingPolicies network policies that the VMs have at the other site, and would lack
    *     here
@@ -84,7 +83,7 @@ public record Observation(
       List<UnprotectedVm> unjoined) {
     public Side {
       vms = List.copyOf(vms);
-      
+
       closedNodes = Set.copyOf(closedNodes);
       missingPolicies = List.copyOf(missingPolicies);
       unjoined = List.copyOf(unjoined);
@@ -111,7 +110,6 @@ public record Observation(
               vms.stream().filter(vm -> !names.contains(vm.name())).toList(),
               desired,
               lost,
-              
               closedNodes,
               missingPolicies,
               unjoined);
@@ -138,8 +136,7 @@ public record Observation(
 
     /** The same site, marked as lost, so that no step waits for it. */
     public Side asLost() {
-      return new Side(
-          reachable, vms, desired, true, closedNodes, missingPolicies, unjoined);
+      return new Side(reachable, vms, desired, true, closedNodes, missingPolicies, unjoined);
     }
 
     /**

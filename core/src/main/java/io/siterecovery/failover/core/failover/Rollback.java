@@ -1,7 +1,4 @@
 package io.siterecovery.failover.core.failover;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.List;
 
 import io.siterecovery.failover.core.failover.Effect.SetDesiredState;
 import io.siterecovery.failover.core.failover.Effect.WriteOwnership;
@@ -15,7 +12,10 @@ import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.refusal.PendingVms;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Rolls back a failover before the transfer: the source regains ownership and restarts its VMs. */
 final class Rollback {

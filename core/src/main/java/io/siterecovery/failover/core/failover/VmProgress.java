@@ -55,7 +55,8 @@ public final class VmProgress {
     Observation scope = StepScope.of(next instanceof Active active ? active : was, observed);
     Side side =
         goal.get().cluster().equals(was.accepted().target()) ? scope.target() : scope.source();
-    List<NotRecovered> left = next instanceof RollingBack ? List.of() : leftBehind(was, next, observed);
+    List<NotRecovered> left =
+        next instanceof RollingBack ? List.of() : leftBehind(was, next, observed);
     Indexed<MemberProgress> stored =
         Indexed.by(MemberProgress::name, before == null ? List.of() : before);
     return Stream.concat(
@@ -65,7 +66,8 @@ public final class VmProgress {
         .toList();
   }
 
-  private static List<NotRecovered> leftBehind(Active was, FailoverState next, Observation observed) {
+  private static List<NotRecovered> leftBehind(
+      Active was, FailoverState next, Observation observed) {
     AcceptedFailover accepted = was.accepted();
     return switch (next) {
       case Active active -> active.accepted().notRecovered();
@@ -75,7 +77,6 @@ public final class VmProgress {
       case Pending _, DryRunPassed _, Failed _ -> accepted.notRecovered();
     };
   }
-
 
   /** The VMs that the plan does not recover. */
   public static List<MemberProgress> leftBehind(AcceptedFailover accepted) {

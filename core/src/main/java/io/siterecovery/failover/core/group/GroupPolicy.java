@@ -84,7 +84,8 @@ public final class GroupPolicy {
     if (hasSwitchedDisks(ownership)) {
       wanted.add(new WriteOwnership(current, ownership.switched()));
     }
-    if (!recorded.equals(ownership) && wanted.stream().noneMatch(WriteOwnership.class::isInstance)) {
+    if (!recorded.equals(ownership)
+        && wanted.stream().noneMatch(WriteOwnership.class::isInstance)) {
       wanted.add(new WriteOwnership(current, recorded));
     }
     if (wanted.isEmpty()) {

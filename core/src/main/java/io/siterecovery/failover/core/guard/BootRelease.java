@@ -1,7 +1,4 @@
 package io.siterecovery.failover.core.guard;
-import java.util.Map;
-import java.util.HashMap;
-import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.failover.Observation.Power;
@@ -11,6 +8,9 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.model.FenceEntries;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -24,8 +24,9 @@ import java.util.TreeSet;
  *
  * <p><b>A VM is released only if it may run at the site, or if it is off there and the fence keeps
  * it off.</b> It may run if the site owns its group, the group is not frozen, and the VM is not one
- * that a failover left unrecovered. Being halted is not enough to be off, because a VMI or a launcher
- * pod from before the outage can still boot the guest. Its PVCs are held with it, until the fence has them.
+ * that a failover left unrecovered. Being halted is not enough to be off, because a VMI or a
+ * launcher pod from before the outage can still boot the guest. Its PVCs are held with it, until
+ * the fence has them.
  *
  * <p>A group that has never had an active site cannot have failed over, so its VM may run if it is
  * known to be off at the other site. A VM that is still waiting to join the group where it runs, or
@@ -102,7 +103,6 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
     return site.member(vm).stream()
         .allMatch(member ->
             (member.vm().isEmpty() || member.halted())
-                
                 && member.launchers().isEmpty()
                 && member.instance().map(VirtualMachineInstanceFact::isFinal).orElse(true));
   }

@@ -82,8 +82,6 @@ public final class Commands {
         .formatted(String.join(" ", nodes), vm, namespace);
   }
 
-
-
   /** Stops KubeVirt from using a PVC for a VM's TPM and EFI state. */
   public static String unlabelStatePvc(String pvc, String namespace) {
     return "kubectl label pvc %s -n %s persistent-state-for-".formatted(pvc, namespace);
@@ -93,8 +91,6 @@ public final class Commands {
   public static String rebindPv(String pv) {
     return patch("pv " + pv, "{\"spec\":{\"claimRef\":{\"uid\":null,\"resourceVersion\":null}}}");
   }
-
-
 
   /**
    * Sets a group's active site manually.

@@ -1,6 +1,4 @@
 package io.siterecovery.failover.core.messages;
-import io.siterecovery.model.UserText;
-import java.util.List;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -9,6 +7,8 @@ import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.refusal.PendingVms;
 import io.siterecovery.failover.core.refusal.Reason;
+import io.siterecovery.model.UserText;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -97,7 +97,7 @@ public final class FailureMessages {
                   c.target(),
                   c.group())
               .details(c.issues().isEmpty() ? c.commands() : ReplicaMessages.of(c.issues()));
-      
+
       case FailureCause.TargetDidNotStart c when c.vms().reachable() && c.vms().vms().isEmpty() ->
           Message.of(
                   Reason.TARGET_DID_NOT_START,
@@ -125,7 +125,8 @@ public final class FailureMessages {
         Message original = Message.of(c.cause());
         yield withOutcome(
             original,
-            "rolled back to %s, %s".formatted(c.source(), afterRollback(c.notRunning(), c.notStarted())),
+            "rolled back to %s, %s"
+                .formatted(c.source(), afterRollback(c.notRunning(), c.notStarted())),
             nextAfterRollback(original.reason(), c.group(), c.source()));
       }
       case FailureCause.RolledBackWithoutVms c ->
@@ -206,7 +207,9 @@ public final class FailureMessages {
             ? "where all VMs are running"
             : "where the rollback did not start %s; any other VM is running"
                 .formatted(UserText.names(notStarted, vm -> vm));
-    return pending.vms().isEmpty() ? allRun : "where these VMs are not running yet: " + VmMessages.of(pending);
+    return pending.vms().isEmpty()
+        ? allRun
+        : "where these VMs are not running yet: " + VmMessages.of(pending);
   }
 
   /** Goes by the reason, because a rollback reads its cause back from the status as text. */

@@ -1,9 +1,9 @@
 package io.siterecovery.failover.core.messages;
-import io.siterecovery.model.FencePolicy;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.refusal.OutageCause;
 import io.siterecovery.failover.core.refusal.Reason;
+import io.siterecovery.model.FencePolicy;
 
 /** Messages for faults that keep the control plane from observing a site. */
 public final class OutageMessages {

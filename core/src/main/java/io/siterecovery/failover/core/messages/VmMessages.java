@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.messages;
-import io.siterecovery.model.UnprotectedVm;
 
 import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -8,6 +7,7 @@ import io.siterecovery.failover.core.refusal.PendingVms;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.StartObstacles;
 import io.siterecovery.failover.core.refusal.SuspendedIo;
+import io.siterecovery.model.UnprotectedVm;
 import io.siterecovery.model.UserText;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +96,6 @@ public final class VmMessages {
     return "it had not joined the group, and was left as it was (%s). Once pgctl status shows it as a member, %s"
         .formatted(vm.message(), retry(target));
   }
-
 
   public static String notJoined(List<String> vms) {
     return "VMs that have not joined the group were not failed over: "

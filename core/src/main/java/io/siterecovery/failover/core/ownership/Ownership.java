@@ -1,13 +1,13 @@
 package io.siterecovery.failover.core.ownership;
-import java.util.TreeMap;
-import java.util.Map;
 
 import io.siterecovery.model.FailoverSpec.FromSnapshot;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *     safe
  * @param fromSnapshots VMs that are to start on restored disks, and may not have them yet. They are
  *     recorded in the write that transfers them, so that write alone decides between a snapshot and
-  *     the VM's own disks
+ *     the VM's own disks
  * @param members the VMs that have joined, each with its PVCs. A VM is added only once it is fenced
  *     at the standby site, and its copies are created only after that. Empty until the first VMs
  *     have joined, as in a record of format 12; the fences and tokens then show the members
@@ -40,7 +40,8 @@ public record Ownership(
     List<HistoryEntry> history,
     Optional<DesiredPower> pendingState,
     Set<String> notRecovered,
-    List<FromSnapshot> fromSnapshots, Optional<Map<String, Set<String>>> members) {
+    List<FromSnapshot> fromSnapshots,
+    Optional<Map<String, Set<String>>> members) {
 
   static final int HISTORY_LIMIT = 200;
 
@@ -73,7 +74,7 @@ public record Ownership(
     history = List.copyOf(history);
     notRecovered = Set.copyOf(notRecovered);
     fromSnapshots = List.copyOf(fromSnapshots);
- members = members.map(Map::copyOf);
+    members = members.map(Map::copyOf);
   }
 
   public Ownership(
@@ -82,7 +83,16 @@ public record Ownership(
       Optional<Lock> lock,
       Optional<Instance> instance,
       List<HistoryEntry> history) {
-    this(owner, epoch, lock, instance, history, Optional.empty(), Set.of(), List.of(), Optional.empty());
+    this(
+        owner,
+        epoch,
+        lock,
+        instance,
+        history,
+        Optional.empty(),
+        Set.of(),
+        List.of(),
+        Optional.empty());
   }
 
   /** The initial record of each group: no site owns it. */
@@ -128,10 +138,9 @@ public record Ownership(
     return recalled(vms).withMembers(members.map(_ -> all));
   }
 
-
   /**
-   * Raises the epoch to the highest one at the sites. This is needed if the
-   * GroupOwnership was lost, because new tokens must be higher than the old ones.
+   * Raises the epoch to the highest one at the sites. This is needed if the GroupOwnership was
+   * lost, because new tokens must be higher than the old ones.
    */
   public Ownership notBefore(long observed) {
     return new Ownership(
@@ -142,7 +151,8 @@ public record Ownership(
         history,
         pendingState,
         notRecovered,
-        fromSnapshots, members);
+        fromSnapshots,
+        members);
   }
 
   /**
@@ -150,7 +160,8 @@ public record Ownership(
    * the group together with an old Failover, that Failover must not run again.
    */
   public Ownership retired() {
-    return moveTo(new Owner.Unclaimed(), lock, history, Optional.empty(), Set.of()).withMembers(Optional.empty());
+    return moveTo(new Owner.Unclaimed(), lock, history, Optional.empty(), Set.of())
+        .withMembers(Optional.empty());
   }
 
   /**
@@ -192,7 +203,8 @@ public record Ownership(
         with(record),
         Optional.of(DesiredPower.RUNNING),
         notRecovered,
-        fromSnapshots, members);
+        fromSnapshots,
+        members);
   }
 
   /**
@@ -214,7 +226,8 @@ public record Ownership(
   public Ownership withMoreNotRecovered(Set<String> vms) {
     Set<String> all = new HashSet<>(notRecovered);
     all.addAll(vms);
-    return new Ownership(owner, epoch, lock, instance, history, pendingState, all, fromSnapshots, members);
+    return new Ownership(
+        owner, epoch, lock, instance, history, pendingState, all, fromSnapshots, members);
   }
 
   /** Grant for VMs that an earlier failover did not recover, once they are verified. */
@@ -229,7 +242,8 @@ public record Ownership(
         history,
         pendingState,
         still,
-        fromSnapshots.stream().filter(one -> !vms.contains(one.virtualMachine())).toList(), members);
+        fromSnapshots.stream().filter(one -> !vms.contains(one.virtualMachine())).toList(),
+        members);
   }
 
   /** Part of a Grant: this VM starts on restored disks. */
@@ -243,7 +257,8 @@ public record Ownership(
   }
 
   private Ownership withSnapshots(List<FromSnapshot> vms) {
-    return new Ownership(owner, epoch, lock, instance, history, pendingState, notRecovered, vms, members);
+    return new Ownership(
+        owner, epoch, lock, instance, history, pendingState, notRecovered, vms, members);
   }
 
   /** Grant for all VMs: to the target, or to the source in a rollback. */
@@ -276,13 +291,22 @@ public record Ownership(
         history,
         pendingState,
         notRecovered,
-        fromSnapshots, members);
+        fromSnapshots,
+        members);
   }
 
   /** Clears the pending desired state, once the ProtectionGroup at the active site has it. */
   public Ownership settled() {
     return new Ownership(
-        owner, epoch, lock, instance, history, Optional.empty(), notRecovered, fromSnapshots, members);
+        owner,
+        epoch,
+        lock,
+        instance,
+        history,
+        Optional.empty(),
+        notRecovered,
+        fromSnapshots,
+        members);
   }
 
   public boolean hasPendingState(DesiredPower what) {
@@ -298,7 +322,8 @@ public record Ownership(
         history,
         pendingState,
         notRecovered,
-        fromSnapshots, members);
+        fromSnapshots,
+        members);
   }
 
   /**
@@ -307,7 +332,15 @@ public record Ownership(
    */
   public Ownership asIfOwnedBy(ClusterId home) {
     return new Ownership(
-        new Owner.At(home), epoch, lock, instance, history, pendingState, Set.of(), fromSnapshots, members);
+        new Owner.At(home),
+        epoch,
+        lock,
+        instance,
+        history,
+        pendingState,
+        Set.of(),
+        fromSnapshots,
+        members);
   }
 
   /** VMs that stay stopped at this cluster although the group may run there. */

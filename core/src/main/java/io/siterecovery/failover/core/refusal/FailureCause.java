@@ -34,7 +34,7 @@ public sealed interface FailureCause extends Cause {
 
   record FenceNotEnforced(ClusterId source) implements FailureCause {}
 
- record SourceDidNotStop(ClusterId source, PendingVms vms, Optional<SuspendedIo> io)
+  record SourceDidNotStop(ClusterId source, PendingVms vms, Optional<SuspendedIo> io)
       implements FailureCause {}
 
   record SourceLost(GroupId group, ClusterId source, ClusterId target) implements FailureCause {}
@@ -45,8 +45,6 @@ public sealed interface FailureCause extends Cause {
   record DataNotVerified(
       GroupId group, ClusterId target, List<ReplicaIssue> issues, List<String> commands)
       implements FailureCause {}
-
-
 
   record TargetDidNotStart(
       ClusterId target, PendingVms vms, Optional<BlockingTaints> taints, StartObstacles obstacles)
@@ -60,7 +58,12 @@ public sealed interface FailureCause extends Cause {
    * @param notRunning VMs that have not restarted; empty if the group is to stay stopped
    * @param notStarted VMs that are kept off or missing, or that are not members now
    */
-  record RolledBack(Cause cause, GroupId group, ClusterId source, Optional<PendingVms> notRunning, List<String> notStarted)
+  record RolledBack(
+      Cause cause,
+      GroupId group,
+      ClusterId source,
+      Optional<PendingVms> notRunning,
+      List<String> notStarted)
       implements FailureCause {}
 
   /** The source owns the group again, but has none of its VMs. */

@@ -31,8 +31,7 @@ class HeldDisksTest extends FailoverScene {
   HeldDisksTest() {
     n3.heardAt = NOW.minusSeconds(60);
     world.target =
-        new Side(
-            true, side(Power.DOWN).vms(), DesiredPower.RUNNING, false, Set.of("n2"));
+        new Side(true, side(Power.DOWN).vms(), DesiredPower.RUNNING, false, Set.of("n2"));
   }
 
   @Test

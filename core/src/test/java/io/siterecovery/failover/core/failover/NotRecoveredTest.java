@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.failover;
-import io.siterecovery.model.UnprotectedVm;
 
 import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.GROUP;
@@ -35,6 +34,7 @@ import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
+import io.siterecovery.model.UnprotectedVm;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -79,7 +79,6 @@ class NotRecoveredTest extends FailoverScene {
     assertThat(((WriteOwnership) granting.effects().getFirst()).next().notRecovered())
         .containsExactly("unlisted");
   }
-
 
   @Test
   void an_emergency_leaves_an_unproven_vm_behind_and_starts_the_others() {
@@ -183,7 +182,10 @@ class NotRecoveredTest extends FailoverScene {
             true,
             List.of(vm("vm", Power.UP, "")),
             DesiredPower.RUNNING,
-            false, Set.of(), List.of(), List.of(new UnprotectedVm("new", UnprotectedVm.NO_GROUP, "it is late")));
+            false,
+            Set.of(),
+            List.of(),
+            List.of(new UnprotectedVm("new", UnprotectedVm.NO_GROUP, "it is late")));
 
     Completed completed = (Completed) decide(new StartingVms(accepted(), LATER)).next();
 
@@ -191,7 +193,8 @@ class NotRecoveredTest extends FailoverScene {
         .hasValue("VMs that have not joined the group were not failed over: new");
     assertThat(completed.accepted().notRecovered())
         .singleElement()
-        .satisfies(vm -> assertThat(vm.vm() + ": " + vm.why()).startsWith("new: ").contains("it is late"));
+        .satisfies(
+            vm -> assertThat(vm.vm() + ": " + vm.why()).startsWith("new: ").contains("it is late"));
   }
 
   @Test

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.failover;
-import io.siterecovery.model.UnprotectedVm;
 
 import static io.siterecovery.failover.core.Fixtures.CLOSED_AT;
 import static io.siterecovery.failover.core.Fixtures.GROUP;
@@ -42,6 +41,7 @@ import io.siterecovery.failover.core.taint.AffectedGroups;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.failover.core.taint.Taints.Check;
+import io.siterecovery.model.UnprotectedVm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -155,10 +155,11 @@ final class PossibleObservations {
         choose.rarely() ? List.of() : List.of(vm("vm", power), vm("b", power)),
         choose.rarely() ? DesiredPower.STOPPED : DesiredPower.RUNNING,
         /* lost= */ !reachable && choose.either(),
-        
+
         /* closedNodes= */ choose.rarely() ? Set.of("n2") : Set.of(),
         /* missingPolicies= */ choose.rarelyOneOf(List.of("deny-all")),
-        /* unjoined= */ choose.rarelyOneOf(List.of(new UnprotectedVm("d", UnprotectedVm.NO_GROUP, "it is late"))));
+        /* unjoined= */ choose.rarelyOneOf(
+            List.of(new UnprotectedVm("d", UnprotectedVm.NO_GROUP, "it is late"))));
   }
 
   Replication anyReplication() {

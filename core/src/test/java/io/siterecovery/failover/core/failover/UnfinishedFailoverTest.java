@@ -124,8 +124,7 @@ class UnfinishedFailoverTest extends FailoverScene {
   @Test
   void a_group_stopped_on_purpose_stays_stopped_after_a_rollback() {
     world.ownership = AT_SOURCE;
-    world.source =
-        new Side(true, side(Power.DOWN).vms(), DesiredPower.STOPPED, false, Set.of());
+    world.source = new Side(true, side(Power.DOWN).vms(), DesiredPower.STOPPED, false, Set.of());
     Decision close = decide(new Closing(accepted(), LATER));
     Ownership closed = ((WriteOwnership) close.effects().getFirst()).next();
     world.ownership = closed;

@@ -184,7 +184,13 @@ class DoubleWritersTest extends GroupScene {
     standing =
         standing.with(
             ExcessMembers.NONE,
-            new PendingMembers(Map.of("vm", new PendingMembers.Wait(TARGET, "VM vm runs on the standby site cluster2, so it has not joined", true))),
+            new PendingMembers(
+                Map.of(
+                    "vm",
+                    new PendingMembers.Wait(
+                        TARGET,
+                        "VM vm runs on the standby site cluster2, so it has not joined",
+                        true))),
             Optional.of(new UnjoinedVms(listed.sites(), replication)));
     GroupObservation withoutVm = observe().of(Set.of());
     standing = DeploymentRestrictions.NONE;

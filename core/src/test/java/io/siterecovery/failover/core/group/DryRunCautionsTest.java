@@ -51,7 +51,13 @@ class DryRunCautionsTest extends GroupScene {
     standing =
         standing.with(
             ExcessMembers.NONE,
-            new PendingMembers(Map.of("late", new PendingMembers.Wait(WEST, "VM late runs on the standby site cluster2, so it has not joined", true))),
+            new PendingMembers(
+                Map.of(
+                    "late",
+                    new PendingMembers.Wait(
+                        WEST,
+                        "VM late runs on the standby site cluster2, so it has not joined",
+                        true))),
             Optional.empty());
 
     assertThat(warnings(Storage.UNREAD).get(1))

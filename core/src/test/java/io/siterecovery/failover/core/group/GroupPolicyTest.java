@@ -32,8 +32,6 @@ import org.junit.jupiter.api.Test;
 
 class GroupPolicyTest extends GroupScene {
 
-
-
   @Test
   void a_vm_that_the_active_site_also_has_or_that_was_ever_managed_is_kept_stopped() {
     settled();
@@ -61,7 +59,6 @@ class GroupPolicyTest extends GroupScene {
     target.down();
     assertThat(actions()).anyMatch(e -> e instanceof PatchVm vm && vm.power() == Power.START);
   }
-
 
   @Test
   void is_copied_to_the_other_site_stopped() {
@@ -291,7 +288,10 @@ class GroupPolicyTest extends GroupScene {
   /** The backup of the group is from the time before it moved. */
   @Test
   void a_restored_group_stops_nothing_where_it_runs() {
-    Ownership atTarget = Ownership.unclaimed().takenBy("us").ownedBy(TARGET).withMemberNames(Set.of("vm")); ownership = Optional.of(atTarget); desired = "stopped";
+    Ownership atTarget =
+        Ownership.unclaimed().takenBy("us").ownedBy(TARGET).withMemberNames(Set.of("vm"));
+    ownership = Optional.of(atTarget);
+    desired = "stopped";
     source.marked(atTarget).fenced(atTarget);
     target.up().marked(atTarget).copied = false;
     assertThat(only(GroupEffect.MakeCopy.class).spec().desiredState()).isEqualTo("running");

@@ -314,20 +314,22 @@ class GroupReportTest extends GroupScene {
     settled();
     source.marked(AT_TARGET);
     assertThat(condition(statuses().getFirst(), "Owned").message())
-        .contains("kubectl patch groupownership " + GROUP.ownershipName() + " -n dr-prod", "\"at\":\"cluster1\"");
+        .contains(
+            "kubectl patch groupownership " + GROUP.ownershipName() + " -n dr-prod",
+            "\"at\":\"cluster1\"");
     target.up();
     assertThat(condition(statuses().getFirst(), "SplitBrainSuspected").status())
         .as("nothing tells the good side")
         .isEqualTo("Unknown");
   }
 
-  
   @Test
   void while_a_site_is_down_a_user_can_set_the_active_site() {
     settled();
     source.known = false;
     target.copied = true;
-    target.marked(AT_TARGET).fencedBy = Optional.empty(); String patch =
+    target.marked(AT_TARGET).fencedBy = Optional.empty();
+    String patch =
         "kubectl patch groupownership %s -n dr-prod --type merge -p '{\"spec\":{\"holder\":{\"at\":\"%s\""
             .formatted(GROUP.ownershipName(), TARGET);
     assertThat(condition(statuses().getFirst(), "Owned").message())

@@ -81,7 +81,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class GroupScene {
 
   static final ProtectionGroupStatus NO_STATUS = ProtectionGroupStatusBuilder.builder().build();
-  static final Ownership AT_SOURCE = Ownership.unclaimed().takenBy("us").ownedBy(SOURCE).withMemberNames(Set.of("vm"));
+  static final Ownership AT_SOURCE =
+      Ownership.unclaimed().takenBy("us").ownedBy(SOURCE).withMemberNames(Set.of("vm"));
   static final Ownership CLOSED =
       AT_SOURCE.close(SOURCE, TARGET, accepted().lock(), accepted().historyEntry());
   static final Ownership AT_TARGET = CLOSED.grant(TARGET);
@@ -282,6 +283,7 @@ public abstract class GroupScene {
     @Nullable Instant instanceDeleted;
     Optional<FencingToken> fencingToken = Optional.empty();
     Optional<FencingToken> fencedBy = Optional.empty();
+
     /** What leads to the VM's disk here, and which of that the fence lists with the VM. */
     Set<String> diskEntries = Set.of();
 
@@ -427,7 +429,10 @@ public abstract class GroupScene {
           takenBy,
           Optional.ofNullable(vmDefinition)
               .filter(_ -> exists)
-              .map(needs -> Demand.of(GROUP.namespace(), "vm", needs, Map.of(), List.of())), Set.of(), List.of(), diskEntries);
+              .map(needs -> Demand.of(GROUP.namespace(), "vm", needs, Map.of(), List.of())),
+          Set.of(),
+          List.of(),
+          diskEntries);
     }
 
     private Disk disk() {

@@ -184,7 +184,9 @@ class MemberRemovalTest {
   void nothing_is_kept_of_the_group_of_a_verification() {
     leaving = false;
     grantedWhileTheSourceWasLost();
-    id = new GroupId(GROUP.namespace(), "site-recovery-verify-x7k2mq"); ownership = ownership.retired(); assertThat(steps()).singleElement().isInstanceOf(Step.ForgetOwnership.class);
+    id = new GroupId(GROUP.namespace(), "site-recovery-verify-x7k2mq");
+    ownership = ownership.retired();
+    assertThat(steps()).singleElement().isInstanceOf(Step.ForgetOwnership.class);
   }
 
   @Test
@@ -208,8 +210,7 @@ class MemberRemovalTest {
         .containsExactly(new Step.RemoveToken(TARGET, "vm", there.vm().orElseThrow()));
     leaving = false;
     assertThat(steps())
-        .containsExactly(
-            new Step.Forget(new ObservedOwnership("o", "1", ownership), Set.of("vm")));
+        .containsExactly(new Step.Forget(new ObservedOwnership("o", "1", ownership), Set.of("vm")));
   }
 
   @Test

@@ -1,21 +1,23 @@
 package io.siterecovery.failover.core.group;
-import io.siterecovery.failover.core.group.model.Membership;
-import java.util.Map;
-import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.group.model.GroupEffect.WriteOwnership;
-import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
-import io.siterecovery.failover.core.group.model.GroupEffect.Unfence;
-import io.siterecovery.failover.core.group.model.GroupEffect.Fence;
-import io.siterecovery.failover.core.group.model.GroupEffect;
+
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.siterecovery.failover.core.group.model.ExcessMembers;
+import io.siterecovery.failover.core.group.model.GroupEffect;
+import io.siterecovery.failover.core.group.model.GroupEffect.Fence;
+import io.siterecovery.failover.core.group.model.GroupEffect.PatchVm;
+import io.siterecovery.failover.core.group.model.GroupEffect.Unfence;
+import io.siterecovery.failover.core.group.model.GroupEffect.WriteOwnership;
+import io.siterecovery.failover.core.group.model.Membership;
 import io.siterecovery.failover.core.group.model.PendingMembers;
 import io.siterecovery.failover.core.guard.BootRelease;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

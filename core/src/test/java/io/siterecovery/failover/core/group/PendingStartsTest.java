@@ -67,10 +67,6 @@ class PendingStartsTest extends GroupScene {
     assertThat(only(PatchVm.class).halts()).isTrue();
   }
 
-
-
-
-
   @Test
   void the_crash_of_a_manual_vm_is_no_conflict_with_another_tool() {
     settled();

@@ -335,7 +335,8 @@ class RoutineSubjectsTest extends NetworkScene {
         like.takenBy(),
         like.demand(),
         like.localDiscs(),
-        like.unprovisioned(), like.diskEntries());
+        like.unprovisioned(),
+        like.diskEntries());
   }
 
   private void endpoint(String service, boolean ready) {

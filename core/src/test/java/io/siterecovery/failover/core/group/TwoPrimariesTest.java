@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.group;
-import io.siterecovery.failover.core.group.status.GroupReport;
 
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Test;
 class TwoPrimariesTest extends GroupScene {
 
   TwoPrimariesTest() {
- settled();
- }
-
+    settled();
+  }
 
   @Test
   void a_site_that_does_not_enforce_the_fence_blocks_only_planned_failovers() {
@@ -30,9 +29,6 @@ class TwoPrimariesTest extends GroupScene {
     assertThat(new GroupReport(observe()).preflightInput(Optional.of(TARGET), true).refused())
         .isEmpty();
   }
-
-
-
 
   @Test
   void a_disk_that_a_pod_holds_open_at_the_standby_site_is_reported() {
@@ -63,6 +59,4 @@ class TwoPrimariesTest extends GroupScene {
   private String ready() {
     return String.valueOf(condition(statuses().getFirst(), "ReadyForFailover").message());
   }
-
-
 }

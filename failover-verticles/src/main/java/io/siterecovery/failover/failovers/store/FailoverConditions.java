@@ -179,7 +179,11 @@ final class FailoverConditions {
     if (ADMISSION.equals(by)) {
       set("SourceFenced", "True", ADMISSION, "VMs cannot be started on " + accepted.source());
     } else {
-      set("SourceFenced", "False", "NotEnforced", accepted.source() + " does not enforce the fence");
+      set(
+          "SourceFenced",
+          "False",
+          "NotEnforced",
+          accepted.source() + " does not enforce the fence");
     }
   }
 

@@ -369,7 +369,9 @@ final class FailoverStatuses {
         : "some VMs were not recovered on %s%s: %s"
             .formatted(
                 accepted.target(),
-                allJoined && accepted.keepsNotRecoveredStopped() ? " and are stopped at both sites" : "",
+                allJoined && accepted.keepsNotRecoveredStopped()
+                    ? " and are stopped at both sites"
+                    : "",
                 NotRecovered.describe(accepted.notRecovered()));
   }
 

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.view.facts;
-import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.common.HaController;
 import io.siterecovery.events.cluster.ClusterFact;
@@ -22,6 +21,7 @@ import io.siterecovery.events.cluster.VolumeAttachmentFact;
 import io.siterecovery.failover.core.group.membership.SpecRevision;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import java.util.Collection;
 import java.util.Collections;
@@ -244,8 +244,7 @@ final class ChangeDetector {
         : "";
   }
 
-  private Change fence(
-      FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
+  private Change fence(FactKey key, @Nullable ClusterFact before, @Nullable ClusterFact after) {
     if (before == null && after instanceof FenceFact created && created.claims().isEmpty()) {
       return new Change.Machines(key.namespace(), Set.of());
     }

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.view.facts;
-import java.util.stream.Collectors;
 
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.FactKey;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reverse index of references between objects, so that no reader scans all objects of a kind. */

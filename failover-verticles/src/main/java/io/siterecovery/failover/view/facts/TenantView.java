@@ -1,10 +1,9 @@
 package io.siterecovery.failover.view.facts;
-import io.siterecovery.events.cluster.FenceFact;
-import io.siterecovery.model.ApiGroups;
 
 import io.siterecovery.common.Restores;
 import io.siterecovery.events.cluster.ClusterFact;
 import io.siterecovery.events.cluster.FactKey;
+import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
@@ -19,6 +18,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.status.Outage;
+import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;

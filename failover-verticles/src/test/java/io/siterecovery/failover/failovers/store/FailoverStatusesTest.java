@@ -101,7 +101,7 @@ class FailoverStatusesTest {
 
   @Test
   void a_fence_that_is_not_enforced_is_not_reported_as_admission_control() {
- begin("NotEnforced");
+    begin("NotEnforced");
     assertThat(condition("SourceFenced").message()).contains("cluster1 does not enforce the fence");
     status =
         ResourceJson.read("status", JsonNodeFactory.instance.objectNode(), FailoverStatus.class);

@@ -66,7 +66,7 @@ final class SiteDisplay implements AutoCloseable {
       return;
     }
     completed.add(end);
-FailoverSummary.printDataWarnings(terminal, preview.group().namespace(), end);
+    FailoverSummary.printDataWarnings(terminal, preview.group().namespace(), end);
     String details = " (" + printer.elapsed().toSeconds() + " s)";
     if (result.isComplete()) {
       terminal.success(

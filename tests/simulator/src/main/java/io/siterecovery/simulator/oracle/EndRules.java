@@ -1,10 +1,10 @@
 package io.siterecovery.simulator.oracle;
-import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.world.Admission;
 import io.siterecovery.simulator.world.Group;
@@ -248,7 +248,10 @@ public final class EndRules {
         found.unless(waiting, "FenceIsEnforced", machine + " is not fenced on " + site);
       }
       for (String claim : machine.claims()) {
-        if (world.volume(site, machine, claim).filter(world.disk(machine, claim).name()::equals).isPresent()
+        if (world
+                .volume(site, machine, claim)
+                .filter(world.disk(machine, claim).name()::equals)
+                .isPresent()
             && truth.hasPvcs(machine, World.otherThan(site))
             && !truth.listed(site, group.namespace(), FenceEntries.ofClaim(claim))) {
           found.unless(waiting, "DisksAreFenced", "PVC " + claim + " is not fenced on " + site);
@@ -325,7 +328,6 @@ public final class EndRules {
         found.unless(
             excuses
                 .waitsToJoin(group, machine, World.otherThan(site))
-                
                 .or(() -> excuses.powerContested(group, machine, site)),
             "DesiredVmsRun",
             machine + " is not running on its active site " + site);

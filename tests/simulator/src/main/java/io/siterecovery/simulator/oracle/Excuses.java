@@ -6,7 +6,6 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
-import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.Replica;
 import io.siterecovery.simulator.world.Stored;
@@ -43,8 +42,6 @@ record Excuses(World world, StoredState truth) {
     return when(isKeptOut(group, machine, standby) && isReported, Excuse.WAITS_TO_JOIN);
   }
 
-
-
   private boolean isKeptOut(Group group, Machine machine, String standby) {
     boolean isCaused =
         truth.users().hasUnlisted(machine)
@@ -66,10 +63,6 @@ record Excuses(World world, StoredState truth) {
             && isOnAndUnfenced(machine, target),
         Excuse.WAITS_TO_JOIN);
   }
-
-
-
-
 
   /**
    * A node cannot reach the other nodes of the target. That is an excuse only if none of them can
@@ -112,10 +105,6 @@ record Excuses(World world, StoredState truth) {
                 && other.upToDate()
                 && (other.hasQuorum() || !cut.hasQuorum())));
   }
-
-
-
-
 
   /** Users have switched the VM more often than the product switches it back, and it says so. */
   Optional<Excuse> powerContested(Group group, Machine machine, String site) {

@@ -1,22 +1,23 @@
 package io.siterecovery.simulator.oracle;
-import java.util.stream.Stream;
-import java.util.Set;
-import io.siterecovery.model.ResourceKind;
+
 import io.siterecovery.failover.core.ownership.Owner;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import io.siterecovery.model.FenceEntries;
-import java.util.stream.Collectors;
 import io.siterecovery.model.ApiGroups;
-import io.siterecovery.simulator.world.ObjectKey;
-import io.siterecovery.simulator.world.World;
-import io.siterecovery.simulator.world.Stored;
-import io.siterecovery.simulator.world.Machine;
-import io.siterecovery.simulator.world.Group;
+import io.siterecovery.model.FenceEntries;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.ApiServer.Change;
+import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Machine;
+import io.siterecovery.simulator.world.ObjectKey;
+import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.World;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * DisksAreFenced: a user may try at any moment to create a pod or another VM on a protected PVC, at
@@ -46,11 +47,14 @@ final class FenceRules {
   void landed(Change change) {
     ResourceKind kind = change.key().kind();
     String site = change.server().name();
-    if (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM) && change.before() == null && change.author().ours()) {
+    if (kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM)
+        && change.before() == null
+        && change.author().ours()) {
       pvcs(site)
           .filter(pvc -> change.key().equals(key(pvc)) && !owns(pvc) && !isFenced(pvc))
           // A delayed creation can land after the VM has left its group.
-          .filter(pvc -> !truth.users().hasUnlisted(pvc.machine()) && !truth.users().hasReset(pvc.group()))
+          .filter(pvc ->
+              !truth.users().hasUnlisted(pvc.machine()) && !truth.users().hasReset(pvc.group()))
           .forEach(pvc -> violated(pvc, "was created without a fence"));
     } else if (change.key().name().equals(ApiGroups.FENCE) && change.author().ours()) {
       pvcs(site).filter(pvc -> isRemovedBy(change, pvc)).forEach(this::unfenced);
@@ -88,9 +92,13 @@ final class FenceRules {
     Map<String, Set<String>> members = StoredState.read(now).recorded();
     missed.keySet().removeIf(this::owns);
     pvcs(from.name())
-        .filter(pvc -> truth.groupOwned(change.key().namespace(), change.key().name()).equals(Optional.of(pvc.group())))
+        .filter(pvc ->
+            truth
+                .groupOwned(change.key().namespace(), change.key().name())
+                .equals(Optional.of(pvc.group())))
         .filter(pvc -> members.getOrDefault(pvc.machine().name(), Set.of()).contains(pvc.name()))
-        .filter(pvc -> !truth.isLeftBehind(pvc.group(), pvc.machine()) && exists(pvc) && !isFenced(pvc))
+        .filter(
+            pvc -> !truth.isLeftBehind(pvc.group(), pvc.machine()) && exists(pvc) && !isFenced(pvc))
         .forEach(pvc -> missed.put(pvc, boots(pvc.site())));
   }
 
@@ -98,7 +106,9 @@ final class FenceRules {
   private void returned(Pvc pvc, Set<String> bootsAtTransfer) {
     ApiServer server = world.at(pvc.site());
     boolean isReleased =
-        server.list(ResourceKind.NODE, "").anyMatch(node -> !node.annotation(ApiGroups.DRBD_RELEASE).isEmpty());
+        server
+            .list(ResourceKind.NODE, "")
+            .anyMatch(node -> !node.annotation(ApiGroups.DRBD_RELEASE).isEmpty());
     if (!bootsAtTransfer.containsAll(boots(pvc.site()))
         && !isReleased
         && !owns(pvc)
@@ -110,7 +120,11 @@ final class FenceRules {
   }
 
   private Set<String> boots(String site) {
-    return world.at(site).list(ResourceKind.NODE, "").map(node -> node.text("status", "nodeInfo", "bootID")).collect(Collectors.toSet());
+    return world
+        .at(site)
+        .list(ResourceKind.NODE, "")
+        .map(node -> node.text("status", "nodeInfo", "bootID"))
+        .collect(Collectors.toSet());
   }
 
   private Stream<Pvc> pvcs(String site) {

@@ -49,7 +49,7 @@ public final class Oracle {
   private final TaintRules taints;
   private final DiskRules disks;
   private final FenceRules fences;
- private final KeepRules keep;
+  private final KeepRules keep;
   private final EndRules end;
   private final RescueRules rescue;
   private final Isolation isolation;
@@ -77,7 +77,7 @@ public final class Oracle {
     this.taints = new TaintRules(world, truth, events::micros, violations);
     this.disks = new DiskRules(world, truth, violations);
     this.fences = new FenceRules(world, truth, violations);
- this.keep = new KeepRules(world, truth, events::micros, violations);
+    this.keep = new KeepRules(world, truth, events::micros, violations);
     this.end = new EndRules(world, truth, disks, violations);
     this.rescue = new RescueRules(world, truth, ownerships, events::micros, trace, violations);
     this.isolation = new Isolation(world, violations);
@@ -136,7 +136,7 @@ public final class Oracle {
     writes.landed(change);
     disks.landed(change);
     fences.landed(change);
- keep.landed(change);
+    keep.landed(change);
     taints.landed(change);
     progress.landed(change);
     loss.landed(change);

@@ -1,8 +1,8 @@
 package io.siterecovery.simulator.oracle;
-import io.siterecovery.failover.core.ownership.ClusterId;
 
 import static java.util.Objects.requireNonNull;
 
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
@@ -50,7 +50,7 @@ final class OwnershipRules {
   private final FalseConfirmations confirmations;
   private final Map<Group, Long> heldSince = new HashMap<>();
   private final Map<Group, ClusterId> lastActiveSites = new HashMap<>();
- private final Map<Group, Long> movedAt = new HashMap<>();
+  private final Map<Group, Long> movedAt = new HashMap<>();
 
   OwnershipRules(
       World world,
@@ -118,7 +118,7 @@ final class OwnershipRules {
       followed(group, before, next);
       return;
     }
-    
+
     switch (next.owner()) {
       case Owner.Unclaimed() -> {
         lastActiveSites.remove(group);
@@ -143,7 +143,8 @@ final class OwnershipRules {
         heldSince.put(group, now.getAsLong());
         ClusterId last = lastActiveSites.put(group, at);
         if (before.owner() instanceof Owner.Unclaimed && last != null && !last.equals(at)) {
-          found.accept("ActiveSiteIsKept", group + " became active on " + at + " without a failover");
+          found.accept(
+              "ActiveSiteIsKept", group + " became active on " + at + " without a failover");
         }
         if (before.owner() instanceof Owner.At) {
           found.accept(

@@ -1,5 +1,4 @@
 package io.siterecovery.simulator.oracle;
-import java.util.List;
 
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -11,6 +10,7 @@ import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -136,7 +136,8 @@ final class ProgressRules {
           world.kubeVirt(target).guest(machine).filter(Guest::hasRun).isPresent()
               || world.kubeVirt(target).hasRunSince(machine, ownerships.heldSince(group.get()));
       boolean should =
-          isListed(group.get(), machine, failover) && wasDefined(machine, target, begun.getOrDefault(failover.uid(), 0L))
+          isListed(group.get(), machine, failover)
+              && wasDefined(machine, target, begun.getOrDefault(failover.uid(), 0L))
               && !truth.isLeftBehind(group.get(), machine)
               && !isNamedAsUnjoined(failover, group.get(), machine)
               && !isNamedAsWithoutPvc(failover, machine, target);
@@ -147,7 +148,8 @@ final class ProgressRules {
       if (isListed(group.get(), machine, failover) && outcomes(failover, machine).size() != 1) {
         found.accept(
             "EveryVmHasAnOutcome",
-            "%s has the outcomes %s for %s".formatted(change.key(), outcomes(failover, machine), machine));
+            "%s has the outcomes %s for %s"
+                .formatted(change.key(), outcomes(failover, machine), machine));
       }
     }
   }
@@ -187,7 +189,6 @@ final class ProgressRules {
         .map(vm -> vm.path("state").asText())
         .toList();
   }
-
 
   /**
    * Whether the VM existed there when the failover began. If a user has since deleted or recreated

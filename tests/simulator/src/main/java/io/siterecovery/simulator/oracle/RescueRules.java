@@ -250,10 +250,9 @@ public final class RescueRules {
   }
 
   private void refused(Group group, Machine machine, Stored failover) {
-    
+
     found.unless(
-        survivorsCutOff(machine, failover.text("status", "message"))
-            ,
+        survivorsCutOff(machine, failover.text("status", "message")),
         "NoNeedlessRefusal",
         "%s could run on %s, but %s failed: %s"
             .formatted(machine, target, failover.key().name(), failover.text("status", "message")));
@@ -291,7 +290,6 @@ public final class RescueRules {
     if (time.getAsLong() - since > SOON) {
       found.unless(
           survivorsCutOff(machine, lastStatusMessage(group))
-              
               .or(() ->
                   truth
                       .excuses()
@@ -335,8 +333,6 @@ public final class RescueRules {
         // Without other faults, the agents' reports show that another replica is as recent.
         .or(() -> excuses.outdatedSurvivorCutOff(machine, target, message).filter(_ -> !wasCalm));
   }
-
-
 
   private RecoveryObstacles obstacles() {
     return new RecoveryObstacles(world, truth, target, edits, began, wasCalm);

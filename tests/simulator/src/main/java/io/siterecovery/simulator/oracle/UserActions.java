@@ -34,7 +34,6 @@ final class UserActions {
   private final Map<Machine, Long> changedAt = new HashMap<>();
   private final Map<Group, Set<String>> editedOn = new HashMap<>();
 
-
   private final Set<String> cancelled = new HashSet<>();
   private final Set<AtSite> started = new HashSet<>();
 
@@ -81,10 +80,6 @@ final class UserActions {
     return unmarked.contains(machine);
   }
 
-
-
-
-
   boolean hasStarted(Machine machine, String site) {
     return started.contains(new AtSite(machine, site));
   }
@@ -97,8 +92,6 @@ final class UserActions {
   boolean hasCancelled(Stored failover) {
     return cancelled.contains(failover.uid());
   }
-
-
 
   boolean hasDeletedPvcOf(Machine machine) {
     return withoutPvc.contains(machine);
@@ -183,15 +176,13 @@ final class UserActions {
     for (Machine machine : group.machines()) {
       boolean listed = StoredState.lists(after, machine);
       if (!listed) {
- unlisted.add(machine);
- }
+        unlisted.add(machine);
+      }
       if (before == null || listed != StoredState.lists(before, machine)) {
         changedAt.put(machine, now.getAsLong());
       }
     }
   }
-
-
 
   private void changed(Machine machine, Change change) {
     Stored before = change.before();

@@ -47,10 +47,6 @@ final class WriteRules {
   private final Map<Group, Set<String>> disturbed = new HashMap<>();
   private final Set<String> unpreventable = new HashSet<>();
 
-
-
-
-
   WriteRules(World world, StoredState truth, LongSupplier now, Violations found) {
     this.world = world;
     this.truth = truth;
@@ -144,8 +140,7 @@ final class WriteRules {
     FencingToken before = highest.get(location);
     if (before != null
         && !(change.before() == null && now != null && halted(now))
-        && before.isHigherThan(written.get())
-        ) {
+        && before.isHigherThan(written.get())) {
       found.accept(
           "TokensNeverRegress",
           change.author().who()
@@ -161,8 +156,6 @@ final class WriteRules {
       highest.put(location, written.get());
     }
   }
-
-
 
   /** VMs are started only at the active site, or at a source that fencing has not reached yet. */
   private void started(String site, Group group, Optional<Ownership> ownership, Change change) {
@@ -190,10 +183,6 @@ final class WriteRules {
     }
   }
 
-
-
-
-
   private static FencingToken tokenOf(Change change) {
     Stored now = change.now();
     return (now == null
@@ -220,7 +209,8 @@ final class WriteRules {
             && heldUnder(group, tokenOf(change), site);
     boolean unclaimed = ownership.map(o -> o.owner() instanceof Owner.Unclaimed).orElse(true);
     if (unclaimed || (heldHere && !desiredState)) {
-      found.accept("FencingComesFirst",
+      found.accept(
+          "FencingComesFirst",
           change.author().who()
               + " stopped "
               + change.key()
@@ -298,7 +288,8 @@ final class WriteRules {
             && under.filter(c -> c.epoch() < epoch(group.get())).isPresent();
     boolean open = truth.heldAt(group.get(), site) && !truth.isLeftBehind(group.get(), vm);
     if (!open && !closing && !leftAndAlone(site, group.get(), change.key().namespace(), vm)) {
-      found.accept("SingleWriter",
+      found.accept(
+          "SingleWriter",
           change.author().who()
               + " unfenced "
               + vm
@@ -351,7 +342,7 @@ final class WriteRules {
   /** Fencing the source cancels the effect of earlier user actions. */
   private void closed(Change change) {
     Stored now = change.now();
-    
+
     if (now != null) {
       Ownership is = StoredState.read(now);
       truth

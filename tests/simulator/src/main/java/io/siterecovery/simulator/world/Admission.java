@@ -1,17 +1,17 @@
 package io.siterecovery.simulator.world;
-import java.util.List;
-import io.siterecovery.model.FencePolicy;
-import io.siterecovery.model.FenceEntries;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.common.ParameterCache;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FenceEntries;
+import io.siterecovery.model.FencePolicy;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.StartGuard;
 import io.siterecovery.model.StartGuardPolicy;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.simulator.engine.EventQueue;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +64,16 @@ public final class Admission {
     if (kind.equals(ResourceKind.VIRTUAL_MACHINE) && now != null) {
       boolean unchanged = before != null && before.path("spec").equals(now.path("spec"));
       List<String> claims = now.at("/spec/template/spec/volumes").findValuesAsText("claimName");
-      if (!unchanged && !halted(now) && (fenced(key.namespace(), key.name()) || deniesPod(key.namespace(), claims))) {
+      if (!unchanged
+          && !halted(now)
+          && (fenced(key.namespace(), key.name()) || deniesPod(key.namespace(), claims))) {
         throw refused("VM", key);
       }
-    } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE) && before == null && now != null) {
-      if (fenced(key.namespace(), key.name()) || deniesPod(key.namespace(), now.at("/spec/volumes").findValuesAsText("claimName"))) {
+    } else if (kind.equals(ResourceKind.VIRTUAL_MACHINE_INSTANCE)
+        && before == null
+        && now != null) {
+      if (fenced(key.namespace(), key.name())
+          || deniesPod(key.namespace(), now.at("/spec/volumes").findValuesAsText("claimName"))) {
         throw refused("VMI", key);
       }
     } else if (kind.equals(ResourceKind.CONFIG_MAP) && key.name().equals(ApiGroups.FENCE)) {
@@ -86,7 +91,10 @@ public final class Admission {
   /** Denies the dry run with which the control plane tests the fence. */
   public void checkProbe(ObjectKey key, JsonNode probe) {
     if (key.name().equals(FencePolicy.PROBE)
-        && probe.path("data").propertyStream().allMatch(entry -> fenced(key.namespace(), entry.getKey()))
+        && probe
+            .path("data")
+            .propertyStream()
+            .allMatch(entry -> fenced(key.namespace(), entry.getKey()))
         && policy(FENCE, key.namespace()).isPresent()) {
       throw refused("probe", key);
     }

@@ -181,8 +181,13 @@ public final class KubeVirt {
     ObjectNode vmi =
         Objects.object(ResourceKind.VIRTUAL_MACHINE_INSTANCE, machine.namespace(), machine.name());
     ((ObjectNode) vmi.get("metadata")).putArray("finalizers").add("foregroundDelete");
-    machine.claims().forEach(claim ->
-        vmi.withArray("/spec/volumes").addObject().putObject("persistentVolumeClaim").put("claimName", claim));
+    machine
+        .claims()
+        .forEach(claim ->
+            vmi.withArray("/spec/volumes")
+                .addObject()
+                .putObject("persistentVolumeClaim")
+                .put("claimName", claim));
     vmi.putObject("status").put("phase", "Pending");
     Stored created;
     try {

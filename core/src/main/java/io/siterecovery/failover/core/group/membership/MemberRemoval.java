@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.group.membership;
-import io.siterecovery.failover.core.ownership.Ownership;
 
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
@@ -15,6 +14,7 @@ import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
@@ -152,8 +152,8 @@ public final class MemberRemoval {
         implements Step {}
 
     /**
-     * Remove VMs from the GroupOwnership. They belong to no group then,
-     * and may join one like any other VM.
+     * Remove VMs from the GroupOwnership. They belong to no group then, and may join one like any
+     * other VM.
      */
     record Forget(ObservedOwnership observed, Set<String> vms) implements Step {}
 
@@ -284,11 +284,17 @@ public final class MemberRemoval {
     Set<String> unfenced = new TreeSet<>();
     for (RemovedVm leaver : observed.removedVms()) {
       Member copy = leaver.atStandby();
-      // The first record lacks a VM that had left by then, but its token shows that it was transferred.
+      // The first record lacks a VM that had left by then, but its token shows that it was
+      // transferred.
       boolean isOwned =
           ownership.hasMember(leaver.name())
-              || leaver.atActive().fencingToken().filter(own -> own.epoch() == token.epoch() && !other.fences(copy.name())).isPresent();
-      if (!isOwned || ownership.notRecovered().contains(leaver.name())
+              || leaver
+                  .atActive()
+                  .fencingToken()
+                  .filter(own -> own.epoch() == token.epoch() && !other.fences(copy.name()))
+                  .isPresent();
+      if (!isOwned
+          || ownership.notRecovered().contains(leaver.name())
           || copy.takenBy().isPresent()) {
         continue;
       }
@@ -298,16 +304,14 @@ public final class MemberRemoval {
           .filter(vm -> !vm.halted() && leaver.atActive().vm().isPresent())
           .ifPresent(vm ->
               effects.add(
-                  new GroupEffect.PatchVm(other.cluster(), copy.name(), vm, token, GroupEffect.Power.STOP)));
+                  new GroupEffect.PatchVm(
+                      other.cluster(), copy.name(), vm, token, GroupEffect.Power.STOP)));
     }
     if (!unfenced.isEmpty()) {
       effects.add(new GroupEffect.Fence(other.cluster(), other.fence(), unfenced, token));
     }
     return effects;
   }
-
-
-
 
   /**
    * Releases a VM that was not recovered. It may be started again at its original site, and stays
@@ -328,7 +332,6 @@ public final class MemberRemoval {
         ? there.map(vm -> new Step.RemoveToken(other.cluster(), leaver.name(), vm))
         : Optional.of(new Step.Unfence(other.cluster(), other.fence().orElseThrow(), fenced));
   }
-
 
   /**
    * Releases a VM at the standby site. It is unfenced only if nothing of it remains at the active

@@ -143,11 +143,15 @@ public sealed interface GroupEffect {
 
   /** Adds VMs and PVCs to the fence of a cluster, so that nothing starts or opens them there. */
   record Fence(
-      ClusterId cluster, Optional<FenceFact> observed, Set<String> entries, FencingToken fencingToken)
+      ClusterId cluster,
+      Optional<FenceFact> observed,
+      Set<String> entries,
+      FencingToken fencingToken)
       implements GroupEffect {}
 
   /** Removes VMs and PVCs from the fence at the active site. */
- record Unfence(ClusterId cluster, FenceFact observed, Set<String> entries) implements GroupEffect {}
+  record Unfence(ClusterId cluster, FenceFact observed, Set<String> entries)
+      implements GroupEffect {}
 
   /**
    * Creates the group's object on a cluster.

@@ -157,8 +157,7 @@ public record GroupObservation(
    * The observed state of one site.
    *
    * @param complete whether all objects of the site were listed since the watchers started
-   * @param fenceEnforced whether an admission policy enforces the fence; empty
-   *     if that is not known
+   * @param fenceEnforced whether an admission policy enforces the fence; empty if that is not known
    * @param heldVms VMs of the namespace that the start guard keeps from starting here
    * @param closedNodes nodes that have the start-up taint
    * @param replacement present if this cluster replaced a lost one: its nodes that have an agent
@@ -492,11 +491,14 @@ public record GroupObservation(
       return Optional.empty();
     }
     FencingToken ours = current.fencingToken(deployment, group);
-Predicate<FencingToken> isNewer = token -> token.sameGroup(ours) && token.isHigherThan(ours);
+    Predicate<FencingToken> isNewer = token -> token.sameGroup(ours) && token.isHigherThan(ours);
     for (Site site : sites) {
       for (Member member : site.members()) {
         Optional<FencingToken> newer =
-            member.fencingToken().filter(isNewer).or(() -> site.fencedBy(member.name()).filter(isNewer));
+            member
+                .fencingToken()
+                .filter(isNewer)
+                .or(() -> site.fencedBy(member.name()).filter(isNewer));
         if (newer.isPresent()) {
           return Optional.of(member.name() + " has fencing token " + newer.get());
         }

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.group.model;
-import io.siterecovery.model.FenceEntries;
 
 import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
@@ -14,6 +13,7 @@ import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.fit.Demand;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +45,8 @@ public record Member(
     Optional<String> takenBy,
     Optional<Demand> demand,
     Set<String> localDiscs,
-    List<Disk> unprovisioned, Set<String> diskEntries) {
+    List<Disk> unprovisioned,
+    Set<String> diskEntries) {
 
   public Member(
       String name,
@@ -142,8 +143,6 @@ public record Member(
     return instance.filter(i -> i.meta().deleting() || (halted() && !i.isFinal())).isPresent();
   }
 
-
-
   /** Nodes on which something is left of the VM that could write. */
   public Set<String> hosts() {
     Set<String> hosts = guestHosts();
@@ -159,7 +158,6 @@ public record Member(
   public Power effectivePower() {
     return power() == Power.UP && halted() ? Power.BETWEEN : power();
   }
-
 
   /**
    * Whether the VM is running and ready. A halted VM is never ready.

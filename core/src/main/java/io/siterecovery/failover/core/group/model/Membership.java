@@ -1,18 +1,19 @@
 package io.siterecovery.failover.core.group.model;
-import java.util.TreeMap;
-import java.util.stream.Stream;
-import java.util.Set;
-import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.Owner;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import io.siterecovery.failover.core.ownership.FencingToken;
-import java.util.stream.Collectors;
-import io.siterecovery.failover.core.group.model.Member.Disk;
+
 import io.siterecovery.failover.core.failover.Observation.Power;
-import io.siterecovery.failover.core.group.model.PendingMembers.Wait;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
+import io.siterecovery.failover.core.group.model.Member.Disk;
+import io.siterecovery.failover.core.group.model.PendingMembers.Wait;
+import io.siterecovery.failover.core.ownership.FencingToken;
+import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.ownership.Ownership;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which of the VMs that a group lists are its members, and when the others join.
@@ -98,14 +99,14 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
   public Ownership updated() {
     // A group that is created as stopped also stops its running VMs, so they join together.
     boolean awaitsOthers =
-        ownership.members().isEmpty()
-            && standby.known()
-            && !candidates().allMatch(standby::fences);
+        ownership.members().isEmpty() && standby.known() && !candidates().allMatch(standby::fences);
     if (!isAtRest() || awaitsOthers) {
       return ownership;
     }
     Map<String, Set<String>> members = ownership.recorded();
-    candidates().filter(vm -> isMember(vm) || mayJoin(vm)).forEach(vm -> members.put(vm, claims(vm)));
+    candidates()
+        .filter(vm -> isMember(vm) || mayJoin(vm))
+        .forEach(vm -> members.put(vm, claims(vm)));
     return ownership.withMembers(members);
   }
 
@@ -154,7 +155,7 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
     if (wasLastAtLostSite(vm)) {
       return Optional.empty();
     }
-        if (!standby.fences(vm) && runs(there, here)) {
+    if (!standby.fences(vm) && runs(there, here)) {
       return fault(
           standby,
           "VM %s runs on the standby site %s, so it has not joined the group and is not protected."
@@ -244,6 +245,8 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
 
   private static Member at(Site site, String vm) {
     return site.member(vm)
-        .orElseGet(() -> new Member(vm, Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty()));
+        .orElseGet(() ->
+            new Member(
+                vm, Optional.empty(), Optional.empty(), List.of(), List.of(), Optional.empty()));
   }
 }

@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.group.model;
+
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.UnprotectedVm;
@@ -23,7 +24,9 @@ public record PendingMembers(Map<String, Wait> vms) {
    */
   public record Wait(ClusterId site, String why, boolean hasFailed) {}
 
-  /** Adds the VMs that are being provisioned. One that could not join afterwards keeps its reason. */
+  /**
+   * Adds the VMs that are being provisioned. One that could not join afterwards keeps its reason.
+   */
   public PendingMembers and(Map<String, Wait> newVms) {
     Map<String, Wait> all = new TreeMap<>(newVms);
     all.putAll(vms);

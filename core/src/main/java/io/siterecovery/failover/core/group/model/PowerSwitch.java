@@ -15,9 +15,9 @@ import java.util.Objects;
  * afterwards.
  *
  * <p>Safety: a start is a write guarded by the VM's resourceVersion. KubeVirt's {@code start}
- * subresource has no such guard, and only the fence keeps a delayed call from starting a VM
- * at a site that is no longer active. It is used for {@code Manual} VMs. A {@code RerunOnFailure} VM
- * is started with {@code Always}, and its strategy is restored once it runs.
+ * subresource has no such guard, and only the fence keeps a delayed call from starting a VM at a
+ * site that is no longer active. It is used for {@code Manual} VMs. A {@code RerunOnFailure} VM is
+ * started with {@code Always}, and its strategy is restored once it runs.
  */
 public final class PowerSwitch {
 
@@ -65,8 +65,6 @@ public final class PowerSwitch {
             .isPresent();
   }
 
-
-
   /**
    * Whether only its pending start request shows that the VM should run. Without the request it
    * would look as if its owner had switched it off.
@@ -111,7 +109,6 @@ public final class PowerSwitch {
   public static Means toStart(VirtualMachineFact vm) {
     return isManual(vm) ? Means.START_REQUEST : Means.SPEC;
   }
-
 
   public static boolean isManual(VirtualMachineFact vm) {
     return RunStrategy.MANUAL.equals(own(vm));

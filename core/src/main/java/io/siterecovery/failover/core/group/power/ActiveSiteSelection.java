@@ -1,6 +1,4 @@
 package io.siterecovery.failover.core.group.power;
-import java.util.HashSet;
-import java.util.function.ToLongFunction;
 
 import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -13,9 +11,11 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.proof.MismatchedVolumes;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -37,7 +37,10 @@ public final class ActiveSiteSelection {
 
   /** The latest epoch in the fencing tokens of the group's VMs and fences; 0 if there are none. */
   public static long latestEpoch(GroupObservation observed) {
-    return observed.sites().stream().mapToLong(site -> Math.max(tokenEpoch(observed, site), fenceEpoch(observed, site))).max().orElse(0);
+    return observed.sites().stream()
+        .mapToLong(site -> Math.max(tokenEpoch(observed, site), fenceEpoch(observed, site)))
+        .max()
+        .orElse(0);
   }
 
   /** The next active site; empty while a site is unreachable or the choice is ambiguous. */
@@ -61,7 +64,6 @@ public final class ActiveSiteSelection {
     fenced.removeIf(vm -> fence(observed, site, vm) == 0);
     return fenced.equals(defined(observed)) ? Set.of() : fenced;
   }
-
 
   /**
    * The site that has run the VMs since the other one went down. The start guard holds the returned
@@ -144,8 +146,6 @@ public final class ActiveSiteSelection {
         .map(site -> setActive(observed, site));
   }
 
-
-
   /**
    * Instructions for setting the active site manually while a site is unreachable. None is selected
    * automatically then, because the unreachable site may be running the VMs. Without this, the
@@ -198,9 +198,6 @@ public final class ActiveSiteSelection {
             isOn(site),
             observed.ownership().map(ObservedOwnership::resourceVersion)));
   }
-
-
-
 
   private static boolean isOn(Site site) {
     return site.anyRunning() || site.anyConfiguredToRun();
@@ -256,13 +253,18 @@ public final class ActiveSiteSelection {
     return observed.site(observed.otherThan(site.cluster())).orElseThrow();
   }
 
-
   private static long tokenEpoch(GroupObservation observed, Site site) {
-    return site.members().stream().mapToLong(vm -> epoch(observed, vm.fencingToken())).max().orElse(0);
+    return site.members().stream()
+        .mapToLong(vm -> epoch(observed, vm.fencingToken()))
+        .max()
+        .orElse(0);
   }
 
   private static long fenceEpoch(GroupObservation observed, Site site) {
-    return site.members().stream().mapToLong(vm -> fence(observed, site, vm.name())).max().orElse(0);
+    return site.members().stream()
+        .mapToLong(vm -> fence(observed, site, vm.name()))
+        .max()
+        .orElse(0);
   }
 
   /** The epoch with which the group has fenced a VM; 0 if it has not. */
@@ -274,7 +276,6 @@ public final class ActiveSiteSelection {
     FencingToken ours = FencingToken.of(observed.deployment(), observed.group(), 0, 0);
     return token.filter(ours::sameGroup).map(FencingToken::epoch).orElse(0L);
   }
-
 
   private ActiveSiteSelection() {}
 }

@@ -54,7 +54,7 @@ public record Fallback(Kind kind, String cause, String nextStep) {
       return Optional.of(
           new Fallback(Kind.SHUTDOWN, "the guest agent is not connected", CHECK_AGENT));
     }
-    
+
     return Optional.empty();
   }
 

@@ -1,11 +1,11 @@
 package io.siterecovery.failover.core.group.power;
-import io.siterecovery.failover.core.group.membership.UnprotectedMembers;
 
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Remains;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
+import io.siterecovery.failover.core.group.membership.UnprotectedMembers;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
@@ -29,9 +29,9 @@ public record Sides(GroupObservation observed) {
   /** The state of a site in the form that decisions about a Failover use. */
   public Side of(Site site) {
     WaitingVms waiting = PowerPolicy.waiting(observed, site);
-    
+
     Map<String, Duration> timeouts = startTimeouts();
-    
+
     Set<String> left =
         observed
             .ownership()
@@ -42,12 +42,12 @@ public record Sides(GroupObservation observed) {
     return new Side(
         site.known(),
         site.members().stream()
-            .filter(m -> !left.contains(m.name()) )
+            .filter(m -> !left.contains(m.name()))
             .map(m ->
                 new Vm(
                     m.name(),
                     m.vm().isPresent(),
-power(m, nodes),
+                    power(m, nodes),
                     m.fencingToken(),
                     site.fencedBy(m.name()).filter(_ -> site.fencesAll(m)),
                     waiting.shown(m.name()),
@@ -65,7 +65,7 @@ power(m, nodes),
 
   /** KubeVirt shows a guest as running for minutes after its node has died. */
   private static Power power(Member member, NodeVerdicts nodes) {
- Power power = member.effectivePower();
+    Power power = member.effectivePower();
     boolean isOnDownNode =
         member
             .instance()

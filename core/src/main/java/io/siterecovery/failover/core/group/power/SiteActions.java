@@ -1,6 +1,4 @@
 package io.siterecovery.failover.core.group.power;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 import static java.util.stream.Collectors.toSet;
 
@@ -27,7 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Computes the actions that bring a group's VMs at one site to the desired state: fence, renew the
@@ -52,12 +52,12 @@ final class SiteActions {
   }
 
   private final GroupObservation observed;
-  
+
   private final IdleVms idle;
 
   SiteActions(GroupObservation observed) {
     this.observed = observed;
-    
+
     this.idle = new IdleVms(observed);
   }
 
@@ -94,14 +94,14 @@ final class SiteActions {
         : List.of(new Unfence(site.cluster(), site.fence().orElseThrow(), listed));
   }
 
-
   /** A VM that is to start from a snapshot stays fenced until it has the restored disks. */
   private List<GroupEffect> run(Site site, Ownership ownership, FencingToken token) {
     List<SwitchDisks> switches = SnapshotDisks.toSwitch(site, ownership);
-    
+
     Set<String> waiting = switches.stream().map(SwitchDisks::name).collect(toSet());
     List<GroupEffect> effects = new ArrayList<>(switches);
-    effects.addAll(unfenceThen(site.with(m -> !waiting.contains(m.name())), open -> run(open, token)));
+    effects.addAll(
+        unfenceThen(site.with(m -> !waiting.contains(m.name())), open -> run(open, token)));
     return effects;
   }
 
@@ -110,7 +110,7 @@ final class SiteActions {
     WaitingVms waiting = waiting(site, PowerAction.RUN);
     for (Member member : ours(site)) {
       VirtualMachineFact vm = member.vm().orElseThrow();
-      
+
       if (idle.includes(site, member)) {
         idle.toRecordHere(site, member)
             .ifPresent(power -> effects.add(patch(site, member, token, power)));
@@ -300,7 +300,8 @@ final class SiteActions {
   /** Members that exist at this site and do not belong to another group. */
   private List<Member> ours(Site site) {
     return site.members().stream()
-        .filter(m -> m.vm().isPresent() && m.takenBy().isEmpty()).toList();
+        .filter(m -> m.vm().isPresent() && m.takenBy().isEmpty())
+        .toList();
   }
 
   private static Set<String> entries(Site site, Predicate<String> which) {
@@ -310,5 +311,4 @@ final class SiteActions {
         .filter(which)
         .collect(Collectors.toCollection(TreeSet::new));
   }
-
 }

@@ -241,13 +241,12 @@ final class EmergencyAftermath {
     if (activeSite.isEmpty() || isFrozen(observed)) {
       return Map.of();
     }
-    
+
     Map<String, String> running = new TreeMap<>();
     for (Site site : observed.sites()) {
       if (!site.cluster().equals(activeSite.get()) && site.known()) {
         site.members().stream()
             .filter(m -> m.power() == Power.UP && m.takenBy().isEmpty())
-            
             .filter(m -> canWrite(observed, site, m))
             .map(Member::name)
             .forEach(name -> running.put(name, site.cluster().name()));

@@ -257,7 +257,7 @@ public final class GroupReport {
 
   private List<String> readinessWarnings() {
     List<String> warnings = new ArrayList<>(replication.remarks());
-    
+
     new GroupFit(observed).invalidOverride().ifPresent(warnings::add);
     validations
         .activeSite()

@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.group.status;
-import io.siterecovery.failover.core.messages.OutageMessages;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
@@ -9,6 +8,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.messages.FailureMessages;
+import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Owner;
@@ -65,7 +65,8 @@ record OwnershipConditions(GroupObservation observed) {
   private String unfreezeAdvice() {
     return "If VMs were force-started or the quorum cluster was restored from a backup, run "
         + Commands.UNFREEZE
-        + " to make the site with the newest fencing tokens active" + ActiveSiteSelection.toResume(observed).map(". Without pgctl, "::concat).orElse("");
+        + " to make the site with the newest fencing tokens active"
+        + ActiveSiteSelection.toResume(observed).map(". Without pgctl, "::concat).orElse("");
   }
 
   /** Without a failover in progress, this state may need manual action. */

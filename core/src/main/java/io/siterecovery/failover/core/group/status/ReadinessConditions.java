@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.group.status;
-import io.siterecovery.failover.core.messages.OutageMessages;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
@@ -11,6 +10,7 @@ import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
@@ -154,7 +154,8 @@ record ReadinessConditions(
         .map(why -> new Refusal("NotTakenOn", why))
         .or(() ->
             SpecReconciliation.condition(observed).map(c -> new Refusal("Contested", c.message())))
-        .or(this::fenceNotEnforced).or(this::doubleWriters)
+        .or(this::fenceNotEnforced)
+        .or(this::doubleWriters)
         .or(new TerminatingReplicas(observed)::refusal);
   }
 
@@ -162,7 +163,8 @@ record ReadinessConditions(
     return observed.sites().stream()
         .filter(site -> !site.fenceEnforced().orElse(true))
         .findFirst()
-        .map(site -> new Refusal("FenceNotEnforced", OutageMessages.fenceNotEnforced(site.cluster())));
+        .map(site ->
+            new Refusal("FenceNotEnforced", OutageMessages.fenceNotEnforced(site.cluster())));
   }
 
   /** The replicas agree while two guests corrupt a disk, so verification would find no loss. */

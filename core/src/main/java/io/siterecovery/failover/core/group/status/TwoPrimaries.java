@@ -14,8 +14,6 @@ import java.util.List;
  */
 final class TwoPrimaries {
 
-
-
   /**
    * A sentence about each disk that is open at the standby site while it is connected to a Primary.
    * A pod that is older than the fence can cause that, and so can a process on the node.
@@ -43,12 +41,6 @@ final class TwoPrimaries {
         && report.state().volumes().stream().noneMatch(v -> Boolean.FALSE.equals(v.open()))
         && report.state().peers().stream().anyMatch(peer -> peer.role().is(Role.PRIMARY));
   }
-
-
-
-
-
-
 
   private TwoPrimaries() {}
 }
