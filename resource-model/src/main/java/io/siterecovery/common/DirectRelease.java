@@ -95,7 +95,7 @@ public record DirectRelease(
   }
 
   private static Stream<GroupOwnershipSpec.Member> members(GroupOwnershipSpec ownership) {
-    return Stream.ofNullable(ownership.members()).flatMap(List::stream);
+    return ownership.members() == null ? Stream.empty() : ownership.members().stream();
   }
 
   private Optional<Hold> hold(String vm, Set<String> frozen) {

@@ -14,7 +14,7 @@ import io.siterecovery.failover.core.refusal.Cause;
 import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.refusal.StartObstacles;
 import io.siterecovery.failover.core.replication.ClosedHosts;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.TaintRemovalRecord;
 import io.siterecovery.failover.core.taint.TaintSafety;

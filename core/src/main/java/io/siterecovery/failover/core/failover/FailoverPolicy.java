@@ -29,7 +29,7 @@ import io.siterecovery.failover.core.refusal.ReadinessCause;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
 import io.siterecovery.failover.core.refusal.RequestCause;
 import io.siterecovery.failover.core.replication.Freshness;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.failover.core.replication.Replication;
 import java.time.Instant;

@@ -7,7 +7,7 @@ import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.refusal.PendingVms;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.taint.Taints;

@@ -9,7 +9,7 @@ import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import java.util.Set;
 
 /** Selects the VMs that a step of a failover waits for and has to verify. */

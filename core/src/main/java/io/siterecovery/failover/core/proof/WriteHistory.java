@@ -39,7 +39,7 @@ public record WriteHistory(End source, End target) {
       return switch (this) {
         case Replicating(Instant reportedAt, _) -> reportedAt;
         case Interrupted(Interruption times) -> times.at();
-        case Down _, Unreported _ -> Instant.MIN;
+        case Down _, Unreported _ -> Instant.EPOCH;
       };
     }
   }

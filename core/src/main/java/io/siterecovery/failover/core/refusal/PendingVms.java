@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.refusal;
 
-import io.siterecovery.failover.core.replication.NodeVerdict;
 import java.util.List;
 import java.util.Map;
 

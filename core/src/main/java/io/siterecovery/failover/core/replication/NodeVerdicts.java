@@ -1,5 +1,7 @@
 package io.siterecovery.failover.core.replication;
 
+import io.siterecovery.failover.core.refusal.NodeVerdict;
+
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.ownership.ClusterId;

@@ -30,7 +30,7 @@ import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.replication.NodeState;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;

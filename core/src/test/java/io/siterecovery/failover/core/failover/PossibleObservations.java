@@ -34,7 +34,7 @@ import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.failover.core.proof.SourceInspection;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.taint.AffectedGroups;

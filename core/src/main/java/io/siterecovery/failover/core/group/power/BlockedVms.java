@@ -8,7 +8,7 @@ import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.failover.core.replication.Freshness;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;

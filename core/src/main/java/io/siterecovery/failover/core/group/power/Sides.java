@@ -12,7 +12,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.network.IncludedResources;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.model.ProtectionGroupSpec;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.group.model.Problem;
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import java.time.Duration;
 import java.time.Instant;

@@ -8,7 +8,7 @@ import io.siterecovery.failover.core.group.model.RoutineTask;
 import io.siterecovery.failover.core.group.model.RoutineTask.Kind;
 import io.siterecovery.failover.core.group.model.RoutineWork;
 import io.siterecovery.failover.core.replication.Freshness;
-import io.siterecovery.failover.core.replication.NodeVerdict;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;

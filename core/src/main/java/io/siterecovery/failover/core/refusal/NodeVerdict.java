@@ -1,7 +1,7 @@
-package io.siterecovery.failover.core.replication;
+package io.siterecovery.failover.core.refusal;
 
 /**
- * Whether a node is alive, dead or neither for certain, and why. {@link NodeVerdicts} decides it.
+ * Whether a node is alive, dead or neither for certain, and why. {@code NodeVerdicts} decides it.
  *
  * <p>No verdict shows that a node is off, because a dead node may only be cut off from everything.
  * Only a user can confirm that, with {@code force: true} or the out-of-service taint.
