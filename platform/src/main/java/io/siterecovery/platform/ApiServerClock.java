@@ -79,7 +79,9 @@ public final class ApiServerClock extends Clock {
   }
 
   @Override
+  @SuppressWarnings("UnnecessaryMethodReference")
   public Clock withZone(ZoneId zone) {
+    // A Clock is itself an InstantSource, whose withZone would be this method again.
     InstantSource source = this::instant;
     return source.withZone(zone);
   }

@@ -225,7 +225,7 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
   /** When the peer last had all data of the reporting node; empty if that is not known. */
   static Stream<Instant> lastInSync(NodeReport report, Peer peer) {
     if (!Boolean.TRUE.equals(peer.inSync())) {
-      return Stream.ofNullable(peer.lastInSyncAt()).map(report::fromNodeClock);
+      return Optional.ofNullable(peer.lastInSyncAt()).map(report::fromNodeClock).stream();
     }
     return report.heartbeat() instanceof Heartbeat.Received heartbeat
         ? Stream.of(heartbeat.appendedAt())

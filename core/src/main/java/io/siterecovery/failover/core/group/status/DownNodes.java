@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.group.status;
+import java.util.Collections;
 
 import io.siterecovery.common.OutOfService;
 import io.siterecovery.events.cluster.NodeFact;
@@ -157,6 +158,6 @@ final class DownNodes {
         .flatMap(member -> member.guestHosts().stream())
         .filter(node -> verdicts.of(node).isDown())
         .forEach(down::add);
-    return down;
+    return Collections.unmodifiableSet(down);
   }
 }
