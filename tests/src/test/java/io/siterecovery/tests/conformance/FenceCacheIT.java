@@ -1,4 +1,5 @@
 package io.siterecovery.tests.conformance;
+import io.siterecovery.model.FenceEntries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -59,6 +60,33 @@ class FenceCacheIT {
     }
   }
 
+  /** No process of Site Recovery runs here, so the policies decide alone. */
+  @Test
+  void a_real_api_server_refuses_only_the_pods_on_fenced_pvcs() throws Exception {
+    try (RealCluster cluster = RealCluster.start("site", dir);
+        RawApi api = new Access(cluster.administrator("admin")).own(HttpClient.Version.HTTP_1_1)) {
+      install(api, FencePolicy.of("prod", List.of(), "admin", "cluster1"));
+      install(api, ParameterCache.objects());
+      fence(api, FenceEntries.ofClaim("disk"));
+      await().atMost(TIMEOUT).until(() -> pod(api, "default", "disk").text().contains("PVC default/disk is fenced"));
+      created(pod(api, "default", "other"));
+
+      created(api.post("/api/v1/namespaces", "{\"metadata\":{\"name\":\"unfenced\"}}"));
+      // A pod is refused until its namespace has the default service account.
+      await().atMost(TIMEOUT).untilAsserted(() -> created(pod(api, "unfenced", "disk")));
+    }
+  }
+
+  private static RawApi.Answer pod(RawApi api, String namespace, String pvc) throws Exception {
+    return api.post(
+        "/api/v1/namespaces/%s/pods?dryRun=All".formatted(namespace),
+        """
+        {"metadata": {"name": "reader"}, "spec": {"containers": [{"name": "reader", "image": "reader"}],
+         "volumes": [{"name": "disk", "persistentVolumeClaim": {"claimName": "%s"}}]}}\
+        """
+            .formatted(pvc));
+  }
+
   private static void check(RawApi api) throws Exception {
     created(
         api.post(
@@ -114,14 +142,14 @@ class FenceCacheIT {
     }
   }
 
-  /** Fences this VM alone, and returns the version of the ConfigMap. */
-  private static String fence(RawApi api, String vm) throws Exception {
+  /** Fences this entry alone, and returns the version of the ConfigMap. */
+  private static String fence(RawApi api, String entry) throws Exception {
     api.delete(FENCE);
     RawApi.Answer made =
         api.post(
             MAPS,
             "{\"metadata\":{\"name\":\"site-recovery-fence\"},\"data\":{\"%s\":\"prod/a.b/1/1\"}}"
-                .formatted(vm));
+                .formatted(entry));
     created(made);
     return ResourceJson.mapper().readTree(made.text()).at("/metadata/resourceVersion").asText();
   }

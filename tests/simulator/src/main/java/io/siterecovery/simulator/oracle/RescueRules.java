@@ -246,12 +246,11 @@ public final class RescueRules {
     group.machines().stream()
         .filter(_ -> !busy && !unprobed)
         .filter(m -> failed && !obstacles().runs(m) && obstacles().of(group, m).isEmpty())
-        .forEach(m -> refused(group, m, failover));
+        .forEach(m -> refused(m, failover));
   }
 
-  private void refused(Group group, Machine machine, Stored failover) {
-
-    found.unless(
+  private void refused(Machine machine, Stored failover) {
+ found.unless(
         survivorsCutOff(machine, failover.text("status", "message")),
         "NoNeedlessRefusal",
         "%s could run on %s, but %s failed: %s"

@@ -30,7 +30,7 @@ final class WriteRules {
   /** A write may have been decided on a desired state that is this old. */
   private static final long STALE = 90 * EventQueue.SECOND;
 
-  private static final ResourceKind VM = ResourceKind.VIRTUAL_MACHINE;
+
 
   private final World world;
   private final StoredState truth;

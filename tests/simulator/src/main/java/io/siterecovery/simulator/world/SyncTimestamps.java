@@ -1,4 +1,5 @@
 package io.siterecovery.simulator.world;
+import java.util.Optional;
 
 import io.siterecovery.agent.core.TrafficWatch;
 import io.siterecovery.events.drbd.DiskState;
@@ -47,7 +48,7 @@ final class SyncTimestamps {
   boolean isJustInterrupted(Replica replica) {
     return replica.links.stream()
         .filter(link -> !carriesWrites(link))
-        .anyMatch(link -> writes.get(link) instanceof TrafficWatch watch && watch.carriesWrites());
+        .flatMap(link -> watch(link).stream()).anyMatch(TrafficWatch::carriesWrites);
   }
 
   private static boolean carriesWrites(Link link) {
@@ -94,7 +95,11 @@ final class SyncTimestamps {
         hasData ? now : null,
         now ? null : last.get(link),
         peer.tiebreaker(),
-        writes.get(link) instanceof TrafficWatch watch ? watch.interruption() : null);
+        watch(link).map(TrafficWatch::interruption).orElse(null));
+  }
+
+  private Optional<TrafficWatch> watch(Link link) {
+    return Optional.ofNullable(writes.get(link));
   }
 
   private static boolean isInSync(Link link) {
