@@ -25,6 +25,7 @@ import io.siterecovery.simulator.world.World;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +57,9 @@ class ExcusesTest {
         json("{'namespace':'shop','group':'web','term':1,'holder':{'at':'east'},'epoch':1}"));
     world.at(QUORUM).create(PRODUCT, OWNERSHIP.kind(), ownership);
     ObjectNode fence = Objects.object(ResourceKind.CONFIG_MAP, "shop", ApiGroups.FENCE);
-    fence.putObject("data").put("web-2", "prod/shop.web/1/1");
+    for (String entry : List.of("web-2", "pvc_web-2-disk1", "pvc_web-2-disk2")) {
+      fence.withObject("/data").put(entry, "prod/shop.web/1/1");
+    }
     world.at(WEST).create(PRODUCT, ResourceKind.CONFIG_MAP, fence);
     world
         .at(EAST)

@@ -1,10 +1,10 @@
 package io.siterecovery.tests.conformance;
-import io.siterecovery.model.FenceEntries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.siterecovery.common.ParameterCache;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.FencePolicy;
 import io.siterecovery.model.FencePolicy.PolicyObject;
 import io.siterecovery.model.ResourceJson;
@@ -68,7 +68,9 @@ class FenceCacheIT {
       install(api, FencePolicy.of("prod", List.of(), "admin", "cluster1"));
       install(api, ParameterCache.objects());
       fence(api, FenceEntries.ofClaim("disk"));
-      await().atMost(TIMEOUT).until(() -> pod(api, "default", "disk").text().contains("PVC default/disk is fenced"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> pod(api, "default", "disk").text().contains("PVC default/disk is fenced"));
       created(pod(api, "default", "other"));
 
       created(api.post("/api/v1/namespaces", "{\"metadata\":{\"name\":\"unfenced\"}}"));

@@ -139,7 +139,10 @@ final class OddGroups {
         .put("claimName", claim);
     volumes.addObject().put("name", "whole").set("cloudInitNoCloud", odd);
     volumes.addObject().put("name", "part").putObject("cloudInitNoCloud").set("userData", odd);
-    volumes.add(odd);
+    // KubeVirt refuses a volume that is no object, and so does the fence, which cannot read it.
+    if (odd.isObject()) {
+      volumes.add(odd);
+    }
     return patch;
   }
 

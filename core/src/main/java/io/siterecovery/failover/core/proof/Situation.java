@@ -1,8 +1,8 @@
 package io.siterecovery.failover.core.proof;
 
 import io.siterecovery.failover.core.ownership.ClusterId;
-import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.refusal.NodeVerdict;
+import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.model.FailoverSpec.FromSnapshot;

@@ -1,10 +1,9 @@
 package io.siterecovery.failover.core.replication;
 
-import io.siterecovery.failover.core.refusal.NodeVerdict;
-
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.Host;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;

@@ -250,7 +250,7 @@ public final class RescueRules {
   }
 
   private void refused(Machine machine, Stored failover) {
- found.unless(
+    found.unless(
         survivorsCutOff(machine, failover.text("status", "message")),
         "NoNeedlessRefusal",
         "%s could run on %s, but %s failed: %s"

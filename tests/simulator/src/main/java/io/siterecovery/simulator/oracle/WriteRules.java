@@ -30,8 +30,6 @@ final class WriteRules {
   /** A write may have been decided on a desired state that is this old. */
   private static final long STALE = 90 * EventQueue.SECOND;
 
-
-
   private final World world;
   private final StoredState truth;
   private final LongSupplier now;

@@ -1,5 +1,4 @@
 package io.siterecovery.simulator.world;
-import java.util.Optional;
 
 import io.siterecovery.agent.core.TrafficWatch;
 import io.siterecovery.events.drbd.DiskState;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -48,7 +48,8 @@ final class SyncTimestamps {
   boolean isJustInterrupted(Replica replica) {
     return replica.links.stream()
         .filter(link -> !carriesWrites(link))
-        .flatMap(link -> watch(link).stream()).anyMatch(TrafficWatch::carriesWrites);
+        .flatMap(link -> watch(link).stream())
+        .anyMatch(TrafficWatch::carriesWrites);
   }
 
   private static boolean carriesWrites(Link link) {

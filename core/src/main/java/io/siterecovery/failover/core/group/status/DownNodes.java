@@ -1,5 +1,4 @@
 package io.siterecovery.failover.core.group.status;
-import java.util.Collections;
 
 import io.siterecovery.common.OutOfService;
 import io.siterecovery.events.cluster.NodeFact;
@@ -7,13 +6,14 @@ import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
-import io.siterecovery.failover.core.repair.RefusedLinks;
 import io.siterecovery.failover.core.refusal.NodeVerdict;
+import io.siterecovery.failover.core.repair.RefusedLinks;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.status.DownNode;
 import io.siterecovery.model.Availability;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
