@@ -324,6 +324,13 @@ class GroupReportTest extends GroupScene {
   }
 
   @Test
+  void the_advice_keeps_vms_that_were_started_past_the_fence() {
+    settled();
+    target.up().marked(AT_TARGET).fenced(AT_SOURCE);
+    assertThat(condition(statuses().getFirst(), "Owned").message()).contains("\"at\":\"cluster2\"");
+  }
+
+  @Test
   void while_a_site_is_down_a_user_can_set_the_active_site() {
     settled();
     source.known = false;

@@ -141,7 +141,10 @@ public final class ActiveSiteSelection {
 
   /** The command that makes the site active which was so last, if one is known. */
   public static Optional<String> toResume(GroupObservation observed) {
-    return lastActiveSite(observed)
+    // VMs that a user has started past the fence have the newest data, whatever the fences say.
+    return latestBy(observed, site -> tokenEpoch(observed, site))
+        .filter(Site::anyRunning)
+        .or(() -> lastActiveSite(observed))
         .filter(_ -> observed.sites().stream().allMatch(Site::known))
         .map(site -> setActive(observed, site));
   }
