@@ -424,6 +424,15 @@ public final class GroupViews {
    */
   public Set<String> guardedVms(GroupId group) {
     Set<String> vms = new HashSet<>(register.members(group, register.definition(group)));
+    // A site can be lost right after a VM has joined, so its PVCs are listed before that.
+    Set<String> listed = Set.copyOf(vms);
+    for (String vm : listed) {
+      if (!register.hasRecorded(group, vm)) {
+        sites().stream()
+            .flatMap(site -> members.of(site, group, vm, listed).fencedClaims())
+            .forEach(claim -> vms.add(FenceEntries.ofClaim(claim)));
+      }
+    }
     vms.addAll(register.marked(group));
     ownership(group).stream()
         .flatMap(observed -> observed.ownership().recorded().values().stream())
