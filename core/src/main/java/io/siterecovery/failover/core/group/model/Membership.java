@@ -186,8 +186,9 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
               + " protected. Remove it from the group, or migrate it to %3$s first",
           vm);
     }
-    // That site's start guard may not list the VM.
-    return active.known() || standby.fences(vm)
+    // That site's start guard may not list the VM. It does list the group's first VMs, because the
+    // group got no active site before that.
+    return active.known() || standby.fences(vm) || ownership.members().isEmpty()
         ? Optional.empty()
         : Optional.of(
             new Wait(
