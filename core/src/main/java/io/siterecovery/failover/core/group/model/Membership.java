@@ -107,7 +107,10 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
     candidates()
         .filter(vm -> isMember(vm) || mayJoin(vm))
         .forEach(vm -> members.put(vm, claims(vm)));
-    return ownership.withMembers(members);
+    // An empty first record would keep the first VMs from joining if the active site is lost.
+    return members.isEmpty() && ownership.members().isEmpty()
+        ? ownership
+        : ownership.withMembers(members);
   }
 
   private boolean mayJoin(String vm) {
