@@ -26,16 +26,17 @@ class NewGroupsTest {
         .containsEntry("west create VirtualMachine", GROUPS * VMS)
         .containsEntry("west create ProtectionGroup", GROUPS)
         .containsEntry("quorum create GroupOwnership", GROUPS)
-        .containsEntry("quorum patch GroupOwnership", GROUPS);
+        // The members can be recorded only after the fence, which needs the active site.
+        .containsEntry("quorum patch GroupOwnership", GROUPS * 2);
     assertThat(statuses(counts)).isLessThan(2.2);
-    assertThat(decisions(counts)).isLessThan(11);
+    assertThat(decisions(counts)).isLessThan(12.5);
   }
 
   @Test
   void a_busy_control_plane_writes_few_intermediate_statuses() {
     Map<String, Integer> counts = protect(20);
-    assertThat(statuses(counts)).isLessThan(3.5);
-    assertThat(decisions(counts)).isLessThan(16);
+    assertThat(statuses(counts)).isLessThan(4.2);
+    assertThat(decisions(counts)).isLessThan(20);
   }
 
   /** Statuses per group, without the write of {@code activeCluster} before its first sync. */

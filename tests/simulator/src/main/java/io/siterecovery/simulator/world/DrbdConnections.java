@@ -178,10 +178,9 @@ final class DrbdConnections {
     }
     boolean aFollowsB = diskless || b.precedes(a);
     boolean bFollowsA = diskless || a.precedes(b);
-    // With rr-conflict at its default, a Primary with consistent data never becomes a SyncTarget.
     if (wouldHaveTwoPrimaries(a, b)
-        || (a.primary && a.isConsistent() && !aFollowsB)
-        || (b.primary && b.isConsistent() && !bFollowsA)
+        || (neverResyncs(a) && !aFollowsB)
+        || (neverResyncs(b) && !bFollowsA)
         || (!aFollowsB && !bFollowsA)
         || DisklessRules.hasOtherData(link)
         || DisklessRules.hasOtherData(back)) {
@@ -214,6 +213,11 @@ final class DrbdConnections {
     }
     resource.touched(a);
     resource.touched(b);
+  }
+
+  /** DRBD drops the connection with "I shall become SyncTarget, but I am primary!". */
+  private static boolean neverResyncs(Replica replica) {
+    return replica.primary && (replica.upToDate() || replica.isConsistent());
   }
 
   /** In the lab, a tie-breaker at a third site kept waiting for the node that had dropped it. */
