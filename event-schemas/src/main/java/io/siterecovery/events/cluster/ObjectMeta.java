@@ -23,6 +23,10 @@ public record ObjectMeta(
     annotations = Map.copyOf(annotations);
   }
 
+  public ObjectMeta withCreatedAt(Instant time) {
+    return new ObjectMeta(uid, resourceVersion, generation, time, deletedAt, annotations);
+  }
+
   public boolean deleting() {
     return deletedAt != null;
   }

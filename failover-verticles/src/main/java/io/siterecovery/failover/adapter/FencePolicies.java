@@ -120,38 +120,6 @@ public final class FencePolicies {
         .orElseGet(Future::succeededFuture);
   }
 
-  /**
-   * Checks that the policy and its binding exist. A policy without a binding denies nothing, so a
-   * missing binding is recreated for the next failover.
-   */
-  public Future<Boolean> check(KubernetesApi cluster) {
-    String version = served.getOrDefault(new ClusterId(cluster.name()), VERSIONS.getFirst());
-    Future<Boolean> policy =
-        cluster
-            .get(ResourceKind.ADMISSION_POLICY.at(version), "", policyName)
-            .map(Optional::isPresent);
-    Future<Boolean> binding =
-        cluster
-            .get(ResourceKind.ADMISSION_POLICY_BINDING.at(version), "", policyName)
-            .map(Optional::isPresent);
-    return Future.all(policy, binding)
-        .map(_ -> policy.result() && binding.result())
-        .onSuccess(there -> {
-          Boolean before = isInstalled.put(new ClusterId(cluster.name()), there);
-          if (!there && Boolean.TRUE.equals(before)) {
-            LOG.atWarn()
-                .addKeyValue("tenant", tenant.name())
-                .addKeyValue("cluster", cluster.name())
-                .addKeyValue("policy", policyName)
-                .log("fencing admission policy or its binding was deleted");
-          }
-          if (policy.result() && !binding.result()) {
-            repair(cluster);
-          }
-        })
-        .map(there -> there && !hasStoppedCache(new ClusterId(cluster.name())));
-  }
-
   /** Whether a cluster's API server enforces all of these entries of a namespace's fence now. */
   public static Future<Boolean> enforces(
       KubernetesApi cluster, String namespace, Set<String> entries) {
@@ -189,7 +157,9 @@ public final class FencePolicies {
     if (!unsupported) {
       return Future.failedFuture(e);
     }
-    isInstalled.put(new ClusterId(cluster.name()), false);
+    if (Boolean.FALSE.equals(isInstalled.put(new ClusterId(cluster.name()), false))) {
+      return Future.succeededFuture();
+    }
     LOG.atWarn()
         .addKeyValue("tenant", tenant.name())
         .addKeyValue("cluster", cluster.name())

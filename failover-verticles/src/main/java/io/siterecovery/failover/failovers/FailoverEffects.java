@@ -35,7 +35,8 @@ public final class FailoverEffects {
   }
 
   /**
-   * Tests whether a site enforces the entries that the group has in its fence.
+   * Tests whether a site enforces the entries that the group has in its fence, and restores its
+   * policies if it does not.
    *
    * @return UNTRIED while the policy exists but is not enforced yet
    */
@@ -50,7 +51,10 @@ public final class FailoverEffects {
         .compose(holds ->
             holds
                 ? Future.succeededFuture(Fence.HOLDS)
-                : policies.check(cluster).map(there -> there ? Fence.UNTRIED : Fence.NOT_ENFORCED));
+                : policies
+                    .repair(cluster)
+                    .map(_ -> policies.isEnforced(site.cluster()).orElse(true))
+                    .map(expected -> expected ? Fence.UNTRIED : Fence.NOT_ENFORCED));
   }
 
   /**

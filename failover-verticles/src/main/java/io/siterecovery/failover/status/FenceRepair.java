@@ -10,16 +10,20 @@ import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.platform.Urgency;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Restores the fence's admission policies after an outage of a site or of the quorum cluster.
- * Administrators may have removed them meanwhile, to start VMs without the control plane.
+ * Restores the fence's admission policies if they were deleted or changed. It looks every minute,
+ * and at once after an outage of a site or of the quorum cluster, because administrators may have
+ * removed them meanwhile to start VMs without the control plane.
  */
 public final class FenceRepair implements Capability {
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+
   private final DeploymentServices services;
   private final ReconcileQueue<ClusterId> queue;
 
@@ -38,6 +42,8 @@ public final class FenceRepair implements Capability {
       for (ClusterId site : services.views().sites()) {
         if (hasReturned(site.name()) || quorumClusterReturned) {
           queue.enqueue(site);
+        } else {
+          queue.enqueueAfter(site, INTERVAL);
         }
       }
     }
@@ -56,11 +62,18 @@ public final class FenceRepair implements Capability {
         .isPresent();
   }
 
+  /**
+   * Without the quorum cluster, {@code pgctl force-start} may have removed a binding on purpose.
+   */
   private Optional<Instant> repair(ClusterId site) {
-    // An unreachable site is repaired when it returns.
-    if (services.view().reachability(site.name()).filter(ReachabilityFact::reachable).isPresent()) {
+    if (services.view().reachability(site.name()).filter(ReachabilityFact::reachable).isPresent()
+        && !services.views().isQuorumUnreachable()) {
+      Optional<Boolean> before = services.policies().isInstalled(site);
       await(services.policies().repair(services.ports().cluster(site.name())));
+      if (!before.equals(services.policies().isInstalled(site))) {
+        services.everythingChanged().run();
+      }
     }
-    return Optional.empty();
+    return Optional.of(services.runtime().now().plus(INTERVAL));
   }
 }

@@ -5,7 +5,6 @@ import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
-import static io.siterecovery.tests.failover.FailoverWorld.phase;
 import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -54,18 +53,14 @@ class HostileToolE2E {
     completes(in.dr, "production", "back");
 
     in.primary.ok("delete", "validatingadmissionpolicy", "site-recovery-fence-prod");
-    in.primary.apply(failover(CANONICAL, "production", "unfenced", "production-app", "dr"));
-    in.primary.ok(
+    moveUnderFire("restored");
+
+    in.dr.ok("delete", "validatingadmissionpolicybinding", "site-recovery-fence-prod");
+    in.dr.ok(
         "wait",
-        "failover/unfenced",
-        "-n",
-        "production",
-        "--for=jsonpath={.status.state}=Failed",
+        "--for=create",
+        "validatingadmissionpolicybinding/site-recovery-fence-prod",
         "--timeout=300s");
-    assertThat(in.primary.field("failover", "unfenced", "production", "{.status.message}"))
-        .contains("cluster1 does not enforce the fence");
-    healthy(in.primary, "production", "production-app");
-    assertThat(phase(in.dr, "production", "app-server-1")).isEmpty();
   }
 
   private String migrated(String manifest) {

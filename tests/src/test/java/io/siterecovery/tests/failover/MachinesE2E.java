@@ -210,9 +210,13 @@ class MachinesE2E {
         .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(readiness()).startsWith("ready for a planned failover"));
 
-    // Without admission policies the API server accepts the start.
-    migrationsOfMembers("[\"Warn\"]");
-    in.primary.apply(AWAY);
+    // The API server accepts the start until the control plane has restored the binding.
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> {
+          migrationsOfMembers("[\"Warn\"]");
+          in.primary.apply(AWAY);
+        });
     migrationsOfMembers("[\"Deny\", \"Audit\"]");
     halt("placed");
     in.primary.ok("wait", "--for=condition=MigratedAway", "pg/placed", "--timeout=300s");

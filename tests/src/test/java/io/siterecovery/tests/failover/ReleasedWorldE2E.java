@@ -276,6 +276,8 @@ class ReleasedWorldE2E {
     JsonNode moved = ownership(in, "moved");
     JsonNode steady = ownership(in, "steady");
     JsonNode done = json(in.primary, "failover", "done");
+    FenceHistory atPrimary = new FenceHistory(in.primary, NAMESPACE);
+    FenceHistory atDr = new FenceHistory(in.dr, NAMESPACE);
 
     in.world.controlPlane().revive();
 
@@ -308,6 +310,8 @@ class ReleasedWorldE2E {
     NetworkSetup.eventually(
         () -> json(in.dr, "configmap", "site-recovery-fence").path("data").toString(),
         "pvc_" + claim);
+    atPrimary.alwaysHeld("group-1-vm-1", "group-1-vm-2", "app-server-1", "app-server-2");
+    atDr.alwaysHeld("database-primary");
 
     in.dr.apply(failover(CANONICAL, NAMESPACE, "back", "moved", "cluster1"));
     completes(in.dr, NAMESPACE, "back");

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -99,6 +100,24 @@ class GroupResolverTest {
     String definition = resolved.definition().map(GroupResolverTest::describe).orElse("");
     assertThat(resolved.source().getClass().getSimpleName() + definition).isEqualTo(source);
     assertThat(role(resolved, EAST) + " " + role(resolved, WEST)).isEqualTo(roles);
+  }
+
+  @Test
+  void a_definition_is_dated_by_the_clock_of_the_control_plane() {
+    ParsedGroup object = object("east", "a");
+    ReachabilityFact ahead =
+        new ReachabilityFact(true, true, Instant.EPOCH, "east", "", null, 600L);
+    ClusterState east = new ClusterState("east", Optional.of(ahead), Optional.of(object));
+
+    Definition definition =
+        new GroupResolver(
+                GROUP, owner("east"), false, cluster("quorum", "-"), east, cluster("west", "-"))
+            .resolve()
+            .definition()
+            .orElseThrow();
+
+    assertThat(definition.meta().createdAt())
+        .isEqualTo(object.object().orElseThrow().meta().createdAt().minusSeconds(600));
   }
 
   private static String describe(Definition definition) {

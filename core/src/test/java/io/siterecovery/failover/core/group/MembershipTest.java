@@ -210,6 +210,19 @@ class MembershipTest extends GroupScene {
     assertThat(waitsAt()).as("in the middle of a failover").isEmpty();
   }
 
+  @Test
+  void the_first_vms_of_a_group_join_although_its_active_site_is_lost() {
+    ownership = Optional.of(Ownership.unclaimed().takenBy("us").ownedBy(SOURCE));
+    source.known = false;
+
+    assertThat(waitsAt()).isEmpty();
+    assertThat(membership().updated().members()).as("before one has joined").isEmpty();
+    assertThat(actions()).hasAtLeastOneElementOfType(Fence.class);
+
+    target.fenced(AT_SOURCE).fencedDisks = DISK;
+    assertThat(membership().updated().hasMember("vm")).isTrue();
+  }
+
   private Membership membership() {
     return observe().membership().orElseThrow();
   }

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.membership;
 
+import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.failover.core.group.membership.GroupParser.ParsedGroup;
 import io.siterecovery.failover.core.group.membership.ResolvedGroup.Source;
@@ -74,11 +75,15 @@ public record GroupResolver(
     }
 
     /** When one of its objects was created, by the control plane's clock. */
-    Instant creationOf(Copy object) {
+    Instant creationOf(ObjectMeta object) {
       return object
-          .meta()
           .createdAt()
           .minus(reachability.map(ReachabilityFact::clockAhead).orElse(Duration.ZERO));
+    }
+
+    /** Definitions at different sites are ordered by their creation. */
+    Definition define(ObjectMeta meta, ProtectionGroupSpec spec) {
+      return new Definition(Optional.of(id()), meta.withCreatedAt(creationOf(meta)), spec);
     }
 
     boolean wasLostBefore(Instant moment) {
@@ -146,7 +151,7 @@ public record GroupResolver(
    * created it while the other site was unreachable.
    */
   private Copy demoteIfSecond(ClusterState site, Copy object) {
-    boolean isReplacement = other(site).wasLostBefore(site.creationOf(object));
+    boolean isReplacement = other(site).wasLostBefore(site.creationOf(object.meta()));
     return other(site)
         .original()
         .filter(first -> CopyOrigin.wasCopy(object) ? !CopyOrigin.wasCopy(first) : isReplacement)
@@ -173,7 +178,7 @@ public record GroupResolver(
             .map(copy -> new SpecReconciliation(at, original, other(site).id(), copy))
             .map(SpecReconciliation::effectiveSpec)
             .orElse(original.spec());
-    return Optional.of(new Definition(at, original.meta(), spec));
+    return Optional.of(site.define(original.meta(), spec));
   }
 
   /** A copy that was not edited is preferred, because edits of these copies do not count. */
@@ -184,7 +189,8 @@ public record GroupResolver(
             copies()
                 .filter(copy -> copy.isOf(invalid.meta().uid()) || isOfPredecessor(copy, invalid))
                 .max(Comparator.comparing(SpecReconciliation::isAsCopied))
-                .map(copy -> lastValid(Optional.empty(), invalid, copy)));
+                .map(copy ->
+                    new Definition(Optional.empty(), invalid.meta(), lastValid(invalid, copy))));
   }
 
   /**
@@ -199,37 +205,38 @@ public record GroupResolver(
   }
 
   private Optional<Definition> lastValidAt(ClusterState site) {
-    Optional<ClusterId> at = Optional.of(site.id());
     return site.original()
-        .flatMap(invalid -> copyAt(other(site)).map(copy -> lastValid(at, invalid, copy)));
+        .flatMap(invalid ->
+            copyAt(other(site)).map(copy -> site.define(invalid.meta(), lastValid(invalid, copy))));
   }
 
   /**
    * The last valid definition of an object that is invalid now, from its copy. One invalid member
    * must not end the protection of the others.
    */
-  private static Definition lastValid(Optional<ClusterId> at, Copy invalid, Copy copy) {
+  private static ProtectionGroupSpec lastValid(Copy invalid, Copy copy) {
     ProtectionGroupSpec now = invalid.spec();
     ProtectionGroupSpec valid = copy.spec();
-    return new Definition(
-        at,
-        invalid.meta(),
-        ProtectionGroupSpecBuilder.builder(valid)
-            .desiredState(now.desiredState())
-            .paused(now.paused())
-            .vmPower(now.vmPower())
-            .testSchedule(now.testSchedule())
-            .shutdown(now.shutdown())
-            .rpoSeconds(now.rpoSeconds())
-            .snapshots(now.snapshots())
-            .build());
+    return ProtectionGroupSpecBuilder.builder(valid)
+        .desiredState(now.desiredState())
+        .paused(now.paused())
+        .vmPower(now.vmPower())
+        .testSchedule(now.testSchedule())
+        .shutdown(now.shutdown())
+        .rpoSeconds(now.rpoSeconds())
+        .snapshots(now.snapshots())
+        .build();
   }
 
   /** After Kafka has lost its data, only the copy shows what an unreachable site has defined. */
   private Optional<Definition> unobservedAt(ClusterState site) {
     return copyAt(other(site))
         .filter(_ -> site.isUnobserved())
-        .map(copy -> new Definition(Optional.of(site.id()), copy.meta(), copy.spec()));
+        .map(copy ->
+            new Definition(
+                Optional.of(site.id()),
+                copy.meta().withCreatedAt(other(site).creationOf(copy.meta())),
+                copy.spec()));
   }
 
   private Optional<Definition> firstSite(Function<ClusterState, Optional<Definition>> find) {

@@ -120,6 +120,7 @@ public record GroupObservation(
    * The authoritative, user-created ProtectionGroup.
    *
    * @param at cluster on which the definition was created; empty for {@code dr-<d>}
+   * @param meta with its creation by the control plane's clock
    * @param origin that cluster as a {@link
    *     io.siterecovery.failover.core.group.membership.CopyOrigin}; empty if it is not known
    * @param labels those by which plans select the group
