@@ -66,7 +66,7 @@ final class PvcDeletion extends ScheduledActions {
     }
   }
 
-  /** Nobody can see the deletion while its site is isolated, so the report is due afterwards. */
+  /** The deletion cannot be seen while its site is isolated, so the report is due afterwards. */
   private void expect(ObjectKey key, long deadline, Runnable due) {
     // The PVC is gone if its VM has stopped since.
     if (world.at(World.EAST).get(key).filter(Stored::deleting).isEmpty()) {

@@ -62,10 +62,11 @@ class DoubleRunE2E {
       patch(in.primary, "pg/shop", "{'virtualMachines':[{'name':'shop'},{'name':'web'}]}");
       eventually(() -> in.primary.field("pg", "shop", NAMESPACE, "{.status.unprotected}"), "web");
 
-      String output = new PgctlPrompt(in.world).type("failover shop -n production --yes").text();
+      Kubectl.Answer answer = new PgctlPrompt(in.world).type("failover shop -n production --yes");
 
-      assertThat(output)
-          .contains("VMs that have not joined the group were not failed over: web")
+      assertThat(answer.code()).isEqualTo(4);
+      assertThat(answer.text())
+          .contains("1 of 2 VMs not recovered", "web was not recovered: it had not joined the group")
           .doesNotContain("All VMs");
       assertThat(phase(in.primary, NAMESPACE, "web")).isEqualTo("Running");
     }
