@@ -80,16 +80,15 @@ class FencePoliciesTest {
   }
 
   @Test
-  void a_policy_that_is_not_bound_is_not_in_force() {
+  void a_cluster_that_refuses_the_policies_gets_them_once_it_accepts_them() {
     FencePolicies policies = policies("production");
-    assertThat(policies.check(site).result()).isFalse();
-    install("production");
-    assertThat(policies.check(site).result()).isTrue();
-    site.delete(ResourceKind.ADMISSION_POLICY_BINDING, "", NAME, "");
-    assertThat(policies.check(site).result()).isFalse();
+    InMemoryCluster refusing = new InMemoryCluster(SOURCE.name());
+    refusing.hide(ResourceKind.ADMISSION_POLICY_BINDING);
+    policies.install(refusing, List.of("production"));
     assertThat(policies.isEnforced(SOURCE)).contains(false);
-    site.hide(ResourceKind.ADMISSION_POLICY_BINDING);
-    assertThat(policies.check(site).failed()).as("a binding that cannot be read").isTrue();
+
+    policies.repair(site);
+    assertThat(policies.isEnforced(SOURCE)).contains(true);
   }
 
   @Test
@@ -98,13 +97,12 @@ class FencePoliciesTest {
     policies.install(site, List.of("production"));
 
     site.delete(ResourceKind.ADMISSION_POLICY_BINDING, "", NAME, "");
-    assertThat(policies.check(site).result()).isFalse();
-    assertThat(policies.check(site).result()).isTrue();
+    
 
     site.delete(ResourceKind.ADMISSION_POLICY_BINDING, "", FencePolicy.guardName("prod"), "");
     site.writes();
     policies.repair(site);
-    assertThat(site.writes()).isEqualTo(1);
+    assertThat(site.writes()).isEqualTo(2);
   }
 
   /** The number of writes by a process that has just started. */

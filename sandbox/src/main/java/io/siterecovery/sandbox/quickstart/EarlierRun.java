@@ -1,4 +1,6 @@
 package io.siterecovery.sandbox.quickstart;
+import io.siterecovery.platform.ObjectName;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.OrdererPolicy;
@@ -44,6 +46,7 @@ record EarlierRun(SiteApi api) {
   void clear() {
     if (api.find(ResourceKind.CONFIG_MAP, "default", MARK).isPresent()) {
       removeFences();
+      api.names(ResourceKind.GROUP_OWNERSHIP, Selector.METADATA).forEach(this::release);
       LEFT.forEach(kind -> api.deleteAll(kind, Selector.METADATA));
       api.deleteAll(ResourceKind.POD, LAUNCHERS);
       api.deleteAll(ResourceKind.SECRET, ONBOARDED);
@@ -58,6 +61,15 @@ record EarlierRun(SiteApi api) {
     }
     api.ensure(
         ResourceKind.CONFIG_MAP, Definitions.object(ResourceKind.CONFIG_MAP, "default", MARK));
+  }
+
+  /** An admission policy keeps a GroupOwnership that names a site. */
+  private void release(ObjectName name) {
+    ObjectNode ownership = (ObjectNode) api.find(ResourceKind.GROUP_OWNERSHIP, name.namespace(), name.name()).orElseThrow();
+    ObjectNode spec = ownership.withObject("/spec");
+    spec.put("epoch", spec.path("epoch").asLong() + 1);
+    spec.putObject("holder").put("unclaimed", true).putNull("at").putNull("moving");
+    api.merge(ResourceKind.GROUP_OWNERSHIP, ownership);
   }
 
   private void removeFences() {
