@@ -210,7 +210,9 @@ class SecondFaultE2E {
         .atMost(TIMEOUT)
         .untilAsserted(() ->
             assertThat(in.dr.ok("get", "ns", NS, "-o", "yaml"))
-                .contains(StartGuard.vmsKey("prod") + ": app,archive,db,spare")
+                .contains(
+                    StartGuard.vmsKey("prod")
+                        + ": app,archive,db,pvc_app-disk,pvc_archive-disk,pvc_db-disk,pvc_spare-disk,spare")
                 .doesNotContain("earlier"));
 
     in.world.powerOn("cluster1");
