@@ -96,6 +96,19 @@ class SimulationSeedsTest {
         "cannot verify that \\S+ has all the data");
   }
 
+  @Test
+  void an_emergency_failover_is_refused_if_not_even_force_makes_it_safe() {
+    holds(
+        5,
+        Set.of(FaultKind.SITES, FaultKind.EMERGENCIES, FaultKind.REPLICATION, FaultKind.STANDALONE),
+        "Failed: .* cannot start safely on .* even with force");
+  }
+
+  @Test
+  void a_taint_that_another_group_needs_is_not_removed() {
+    holds(3, Set.of(FaultKind.TAINTS), "Failed: .*UNSAFE to remove taints");
+  }
+
   /**
    * @param lines patterns that lines of the trace must match, in this order
    */

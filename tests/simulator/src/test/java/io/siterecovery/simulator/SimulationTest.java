@@ -72,7 +72,7 @@ class SimulationTest {
     Tally tally = Workers.check(schedules, ALL, "");
     assertThat(tally.ended("Completed Completed")).isGreaterThan(schedules / 2);
     assertThat(tally.ended("Failed ConfirmationNeeded")).isPositive();
-    assertThat(tally.ended("Failed NeverSafe")).isPositive();
+    
   }
 
   /** The traces of a few seeds. */

@@ -25,8 +25,7 @@ class TaintSchedulesTest {
   void no_invariant_breaks_where_nodes_are_closed() {
     Set<FaultKind> faults = EnumSet.copyOf(FaultKind.aroundPlannedOnes());
     faults.add(FaultKind.TAINTS);
-    Tally tally = Workers.check(SCHEDULES, faults, "");
-    assertThat(tally.ended("Failed UnsafeToRemoveTaints")).isPositive();
+    assertThat(Workers.check(SCHEDULES, faults, "").ended("Completed Completed")).isPositive();
   }
 
   static Stream<String> planted() {

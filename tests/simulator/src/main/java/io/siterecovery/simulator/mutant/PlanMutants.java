@@ -173,8 +173,8 @@ final class PlanMutants {
             "forward-needs-source",
             "a held Failover needs the source again",
             observed ->
-                observed.fence() == Observation.Fence.HOLDS
-                    ? with(observed, Observation::fence, Observation.Fence.NOT_ENFORCED)
+                observed.fence() == Observation.Fence.HOLDS && observed.inspection().isPresent()
+ ? with(observed, Observation::fence, Observation.Fence.NOT_ENFORCED)
                     : observed),
         seeing(
             "seen-no-epoch",
