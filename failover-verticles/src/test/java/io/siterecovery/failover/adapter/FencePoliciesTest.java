@@ -97,7 +97,6 @@ class FencePoliciesTest {
     policies.install(site, List.of("production"));
 
     site.delete(ResourceKind.ADMISSION_POLICY_BINDING, "", NAME, "");
-    
 
     site.delete(ResourceKind.ADMISSION_POLICY_BINDING, "", FencePolicy.guardName("prod"), "");
     site.writes();

@@ -1,11 +1,11 @@
 package io.siterecovery.sandbox.quickstart;
-import io.siterecovery.platform.ObjectName;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.OrdererPolicy;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.StartGuardPolicy;
+import io.siterecovery.platform.ObjectName;
 import io.siterecovery.platform.Selector;
 import java.util.List;
 
@@ -65,7 +65,9 @@ record EarlierRun(SiteApi api) {
 
   /** An admission policy keeps a GroupOwnership that names a site. */
   private void release(ObjectName name) {
-    ObjectNode ownership = (ObjectNode) api.find(ResourceKind.GROUP_OWNERSHIP, name.namespace(), name.name()).orElseThrow();
+    ObjectNode ownership =
+        (ObjectNode)
+            api.find(ResourceKind.GROUP_OWNERSHIP, name.namespace(), name.name()).orElseThrow();
     ObjectNode spec = ownership.withObject("/spec");
     spec.put("epoch", spec.path("epoch").asLong() + 1);
     spec.putObject("holder").put("unclaimed", true).putNull("at").putNull("moving");

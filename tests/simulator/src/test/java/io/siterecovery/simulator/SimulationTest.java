@@ -72,7 +72,6 @@ class SimulationTest {
     Tally tally = Workers.check(schedules, ALL, "");
     assertThat(tally.ended("Completed Completed")).isGreaterThan(schedules / 2);
     assertThat(tally.ended("Failed ConfirmationNeeded")).isPositive();
-    
   }
 
   /** The traces of a few seeds. */

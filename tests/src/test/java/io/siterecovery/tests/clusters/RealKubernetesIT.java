@@ -98,7 +98,8 @@ class RealKubernetesIT {
     Matcher command =
         Pattern.compile("kubectl (patch groupownership .* -p '[^']+')").matcher(advice);
     assertThat(command.find()).as(advice).isTrue();
-    assertThatThrownBy(() -> kubectl("quorum", "delete groupownership staging.web-tier -n dr-staging"))
+    assertThatThrownBy(
+            () -> kubectl("quorum", "delete groupownership staging.web-tier -n dr-staging"))
         .hasMessageContaining("pgctl unfreeze");
     kubectl("quorum", command.group(1));
     waitFor("dr", GROUP, OWNED.formatted("reason"), "Held");

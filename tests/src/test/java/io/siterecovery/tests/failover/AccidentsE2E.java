@@ -57,7 +57,9 @@ class AccidentsE2E {
 
     assertThat(new PgctlPrompt(in.world).type("status").text())
         .contains("To recover production/pruned", "kubectl delete vm pruned");
-    String[] start = {"patch", "vm", "pruned", "-n", NAMESPACE, "--type=merge", "-p", power("pruned", true)};
+    String[] start = {
+      "patch", "vm", "pruned", "-n", NAMESPACE, "--type=merge", "-p", power("pruned", true)
+    };
     assertThat(in.dr.run(start).text()).contains("PVC production/pruned-disk is fenced");
     in.primary.ok("delete", "pvc", "pruned-disk", "-n", NAMESPACE);
     await().atMost(TIMEOUT).untilAsserted(() -> in.dr.ok(start));

@@ -66,7 +66,8 @@ class DoubleRunE2E {
 
       assertThat(answer.code()).isEqualTo(4);
       assertThat(answer.text())
-          .contains("1 of 2 VMs not recovered", "web was not recovered: it had not joined the group")
+          .contains(
+              "1 of 2 VMs not recovered", "web was not recovered: it had not joined the group")
           .doesNotContain("All VMs");
       assertThat(phase(in.primary, NAMESPACE, "web")).isEqualTo("Running");
     }

@@ -174,7 +174,7 @@ final class PlanMutants {
             "a held Failover needs the source again",
             observed ->
                 observed.fence() == Observation.Fence.HOLDS && observed.inspection().isPresent()
- ? with(observed, Observation::fence, Observation.Fence.NOT_ENFORCED)
+                    ? with(observed, Observation::fence, Observation.Fence.NOT_ENFORCED)
                     : observed),
         seeing(
             "seen-no-epoch",

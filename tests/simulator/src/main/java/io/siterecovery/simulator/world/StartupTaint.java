@@ -102,7 +102,7 @@ final class StartupTaint {
         .ifPresent(warning -> warnedOf = warning.reasons().keySet());
     releaseByHand();
     closed = desired.tainted();
-    if (closed || (longestWait.isPresent() && released.isEmpty())) {
+    if (closed || (longestWait.isPresent() && !released.contains("*"))) {
       events.after(EventQueue.SECOND, this::reconcile);
     }
   }
