@@ -72,11 +72,18 @@ public record FencedDisks(TenantView view, String site, String otherSite, String
             .filter(status -> replicated.contains(status.path("drbdResource").asText()))
             .flatMap(FencedDisks::ofDrbdVolume)
             .anyMatch(entry::equals)
-        || (FenceEntries.isClaim(entry)
-            && shared(volumes(site, FenceEntries.name(entry)))
-                .flatMap(resource -> claimsInUse(resource))
-                .findAny()
-                .isPresent());
+        || (FenceEntries.isClaim(entry) && hasCounterpart(FenceEntries.name(entry)));
+  }
+
+  /**
+   * A copy and its original count whatever their volumes say, because a volume may only be missing
+   * for the moment, or from the view.
+   */
+  private boolean hasCounterpart(String claim) {
+    List<PersistentVolumeClaimFact> both =
+        Stream.of(site, otherSite).flatMap(cluster -> pvc(cluster, claim).stream()).toList();
+    return (both.size() == 2 && both.stream().anyMatch(FencedDisks::isCopy))
+        || shared(volumes(site, claim)).flatMap(this::claimsInUse).findAny().isPresent();
   }
 
   /** A deleted PVC leaves its name in its retained volume, and may have a successor. */
@@ -119,9 +126,11 @@ public record FencedDisks(TenantView view, String site, String otherSite, String
 
   /** Our copy, or a name that is free for one. */
   private boolean isCopy(String claim) {
-    return pvc(site, claim)
-        .map(pvc -> pvc.meta().annotations().containsKey(ApiGroups.COPY_OF))
-        .orElse(true);
+    return pvc(site, claim).map(FencedDisks::isCopy).orElse(true);
+  }
+
+  private static boolean isCopy(PersistentVolumeClaimFact pvc) {
+    return pvc.meta().annotations().containsKey(ApiGroups.COPY_OF);
   }
 
   private boolean isFenced(String claim) {
