@@ -424,7 +424,9 @@ public final class GroupViews {
    */
   public Set<String> guardedVms(GroupId group) {
     Set<String> vms = new HashSet<>(register.members(group, register.definition(group)));
-    // A site can be lost right after a VM has joined, so its PVCs are listed before that.
+    vms.addAll(register.marked(group));
+    // A site can be lost right after a VM has joined, so its PVCs are listed before that. One that
+    // is leaving can also join again while that site is unreachable.
     Set<String> listed = Set.copyOf(vms);
     for (String vm : listed) {
       if (!register.hasRecorded(group, vm)) {
@@ -433,7 +435,6 @@ public final class GroupViews {
             .forEach(claim -> vms.add(FenceEntries.ofClaim(claim)));
       }
     }
-    vms.addAll(register.marked(group));
     ownership(group).stream()
         .flatMap(observed -> observed.ownership().recorded().values().stream())
         .flatMap(Set::stream)

@@ -10,7 +10,10 @@ import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -29,6 +32,9 @@ final class RecoveryRules {
   private final StoredState truth;
   private final BiConsumer<String, String> found;
 
+  /** The list of each group's last record that named a site. A rebuilt record inherits it. */
+  private final Map<Group, Set<String>> lastListed = new HashMap<>();
+
   RecoveryRules(World world, StoredState truth, BiConsumer<String, String> found) {
     this.world = world;
     this.truth = truth;
@@ -42,10 +48,16 @@ final class RecoveryRules {
    */
   void check(Group group, Ownership before, Ownership next, long began) {
     String site = next.owner().home().map(ClusterId::name).orElse("");
+    Set<String> listed =
+        before.owner().home().isPresent()
+            ? before.notRecovered()
+            : lastListed.getOrDefault(group, Set.of());
+    if (!site.isEmpty()) {
+      lastListed.put(group, next.notRecovered());
+    }
     for (Machine machine : group.machines()) {
       boolean added =
-          next.notRecovered().contains(machine.name())
-              && !before.notRecovered().contains(machine.name());
+          next.notRecovered().contains(machine.name()) && !listed.contains(machine.name());
       if (added && !hasCause(machine, site, began - STALE)) {
         found.accept(
             "NotRecoveredHasACause",
