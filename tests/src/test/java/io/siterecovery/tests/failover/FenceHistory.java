@@ -50,9 +50,9 @@ final class FenceHistory {
   }
 
   private List<JsonNode> events(String path) throws IOException {
-    String watch = "%s?watch=1&timeoutSeconds=1&resourceVersion=%s";
+    String watch = path + "?watch=1&timeoutSeconds=1&resourceVersion=" + versions.get(path);
     return JSON.readerFor(JsonNode.class)
-        .<JsonNode>readValues(site.ok("get", "--raw", watch.formatted(path, versions.get(path))))
+        .<JsonNode>readValues(site.ok("get", "--raw", watch))
         .readAll();
   }
 }
