@@ -201,6 +201,14 @@ final class GroupMembership {
         .findFirst();
   }
 
+  Set<String> recordedClaims(GroupId group, String vm) {
+    return register
+        .ownership(group)
+        .flatMap(observed -> observed.ownership().members())
+        .map(members -> members.getOrDefault(vm, Set.of()))
+        .orElse(Set.of());
+  }
+
   private Optional<String> takenBy(FencingToken token, GroupId group) {
     if (!token.deployment().equals(tenant.name())) {
       return Optional.of("of another deployment");

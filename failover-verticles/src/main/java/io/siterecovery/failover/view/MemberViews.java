@@ -109,6 +109,10 @@ final class MemberViews {
           claims.removeAll(disks.localDiscs(other.name(), namespace, namesake));
         });
     own.forEach(disk -> claims.add(disk.claim()));
+    if (claims.isEmpty()) {
+      // The disks of a member outlast a VM that was deleted at both sites.
+      claims.addAll(rosters.recordedClaims(group, name));
+    }
     FencedDisks fenced = new FencedDisks(view, cluster.name(), other.name(), namespace);
     return claims.stream()
         .filter(claim -> !isOfAnotherGroup(group, claim))

@@ -237,6 +237,7 @@ public abstract class GroupScene {
     boolean agentAnswers;
     boolean instanceRuns;
     String attachedTo = "n1";
+    Duration clockAhead = Duration.ZERO;
     boolean detached;
     Set<String> heldVms = Set.of();
     String copyDesires = "stopped";
@@ -362,7 +363,7 @@ public abstract class GroupScene {
           Optional.empty(),
           specFault.flatMap(why -> copy.map(object -> new InvalidEdit(object, why))),
           nodes,
-          Duration.ZERO);
+          clockAhead);
     }
 
     private Map<String, String> fenceOf(FencingToken token) {

@@ -148,6 +148,18 @@ class MembershipTest extends GroupScene {
   }
 
   @Test
+  void so_does_one_whose_guest_is_still_shown_at_the_site_that_has_fenced_it() {
+    ownership = Optional.of(MOVED);
+    source.up().fenced(MOVED).fencedDisks = DISK;
+    target.fenced(AT_SOURCE).copyDesires = "running";
+    assertThat(observe().notRecoveredAt(TARGET)).containsExactly("vm");
+
+    source.down();
+    assertThat(observe().notRecoveredAt(TARGET)).isEmpty();
+    assertThat(membership().updated().hasMember("vm")).isTrue();
+  }
+
+  @Test
   void a_vm_that_exists_only_at_the_standby_site_is_left_alone() {
     source.down().exists = false;
 

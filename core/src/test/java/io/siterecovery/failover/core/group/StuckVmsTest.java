@@ -1,4 +1,5 @@
 package io.siterecovery.failover.core.group;
+import java.time.Duration;
 
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
@@ -79,6 +80,11 @@ class StuckVmsTest extends GroupScene {
         .singleElement()
         .asString()
         .contains("VolumeAttachment attachment: disk vm-disk of VM vm on host n9");
+
+    source.clockAhead = Duration.ofMinutes(-5);
+    assertThat(StuckVms.of(observe().at(NOW.plusSeconds(300)), TARGET).attachments())
+        .as("its deletion has only just begun, by the site's clock")
+        .isEmpty();
   }
 
   @Test

@@ -60,9 +60,14 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
     return !wasLastAtLostSite(vm) && (hasToken || standby.fences(vm));
   }
 
-  /** Whether the fence here shows that the site which is now unreachable had the VM last. */
+  /**
+   * Whether the fence here shows that the other site had the VM last, and its guest cannot be seen
+   * to have ended there. That site is unreachable, or shows a fenced guest, as on a dead node.
+   */
   private boolean wasLastAtLostSite(String vm) {
-    return isAtRest() && !standby.known() && active.fences(vm);
+    return isAtRest()
+        && active.fences(vm)
+        && (!standby.known() || (standby.fences(vm) && at(standby, vm).power() != Power.DOWN));
   }
 
   private boolean isAtRest() {
@@ -70,13 +75,11 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
   }
 
   /**
-   * VMs that were added after the group had left the site that is now unreachable. They may be
+   * VMs that were added after the group had left the site that had them last. They may be
    * running there, so they join through a failover that verifies them.
    */
   public Set<String> unverified() {
-    return standby.known()
-        ? Set.of()
-        : active.members().stream()
+    return active.members().stream()
             .filter(member -> member.vm().isPresent() && member.takenBy().isEmpty())
             .map(Member::name)
             .filter(vm -> wasLastAtLostSite(vm) && !isMember(vm))

@@ -82,9 +82,10 @@ public final class StuckVms {
           .filter(lost::contains)
           .forEach(host -> hosts.computeIfAbsent(host, _ -> new TreeSet<>()).add(member.name()));
     }
+    // The site's API server has dated its objects.
+    Instant now = observed.now().plus(site.clockAhead());
     return site.members().stream()
-        .flatMap(member ->
-            member.disks().stream().flatMap(disk -> left(member, disk, lost, observed.now())));
+        .flatMap(member -> member.disks().stream().flatMap(disk -> left(member, disk, lost, now)));
   }
 
   private static Stream<String> left(Member member, Disk disk, Set<String> lost, Instant now) {
