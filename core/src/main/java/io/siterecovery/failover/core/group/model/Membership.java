@@ -75,15 +75,15 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
   }
 
   /**
-   * VMs that were added after the group had left the site that had them last. They may be
-   * running there, so they join through a failover that verifies them.
+   * VMs that were added after the group had left the site that had them last. They may be running
+   * there, so they join through a failover that verifies them.
    */
   public Set<String> unverified() {
     return active.members().stream()
-            .filter(member -> member.vm().isPresent() && member.takenBy().isEmpty())
-            .map(Member::name)
-            .filter(vm -> wasLastAtLostSite(vm) && !isMember(vm))
-            .collect(Collectors.toSet());
+        .filter(member -> member.vm().isPresent() && member.takenBy().isEmpty())
+        .map(Member::name)
+        .filter(vm -> wasLastAtLostSite(vm) && !isMember(vm))
+        .collect(Collectors.toSet());
   }
 
   /** The VMs that have not joined, but are about to. */
