@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Every version that a site's fence and admission policies have had since this was created. */
@@ -22,26 +23,31 @@ final class FenceHistory {
 
   private final Kubectl site;
   private final String configMaps;
-  private final Map<String, String> versions = new HashMap<>();
+  private final Map<String, JsonNode> lists = new HashMap<>();
 
   FenceHistory(Kubectl site, String namespace) throws IOException {
     this.site = site;
     this.configMaps = "/api/v1/namespaces/%s/configmaps".formatted(namespace);
     for (String path : Stream.concat(Stream.of(configMaps), POLICIES.stream()).toList()) {
-      JsonNode list = JSON.readTree(site.ok("get", "--raw", path));
-      versions.put(path, list.at("/metadata/resourceVersion").asText());
+      lists.put(path, JSON.readTree(site.ok("get", "--raw", path)));
     }
   }
 
-  /** Asserts that the fence has changed, and has held these VMs at every moment. */
-  void alwaysHeld(String... vms) throws IOException {
-    assertThat(events(configMaps))
-        .filteredOn(event -> event.at("/object/metadata/name").asText().equals(ApiGroups.FENCE))
-        .isNotEmpty()
-        .allSatisfy(event -> {
-          assertThat(event.path("type").asText()).isEqualTo("MODIFIED");
-          assertThat(event.at("/object/data").fieldNames()).toIterable().contains(vms);
-        });
+  /** Asserts that the fence holds these VMs, and that none of them has left it at any moment. */
+  void neverReleased(String... vms) throws IOException {
+    List<JsonNode> events = events(configMaps);
+    assertThat(events).noneMatch(event -> event.path("type").asText().equals("DELETED"));
+    Stream<JsonNode> later = events.stream().map(event -> event.path("object"));
+    List<String> held = List.of();
+    for (JsonNode map :
+        Stream.concat(list(configMaps).path("items").valueStream(), later).toList()) {
+      if (map.at("/metadata/name").asText().equals(ApiGroups.FENCE)) {
+        List<String> now = Stream.of(vms).filter(map.path("data")::has).toList();
+        assertThat(now).containsAll(held);
+        held = now;
+      }
+    }
+    assertThat(held).containsExactly(vms);
     for (String path : POLICIES) {
       assertThat(events(path))
           .as("policies are updated in place")
@@ -49,8 +55,13 @@ final class FenceHistory {
     }
   }
 
+  private JsonNode list(String path) {
+    return Objects.requireNonNull(lists.get(path));
+  }
+
   private List<JsonNode> events(String path) throws IOException {
-    String watch = path + "?watch=1&timeoutSeconds=1&resourceVersion=" + versions.get(path);
+    String version = list(path).at("/metadata/resourceVersion").asText();
+    String watch = path + "?watch=1&timeoutSeconds=1&resourceVersion=" + version;
     return JSON.readerFor(JsonNode.class)
         .<JsonNode>readValues(site.ok("get", "--raw", watch))
         .readAll();

@@ -310,8 +310,8 @@ class ReleasedWorldE2E {
     NetworkSetup.eventually(
         () -> json(in.dr, "configmap", "site-recovery-fence").path("data").toString(),
         "pvc_" + claim);
-    atPrimary.alwaysHeld("group-1-vm-1", "group-1-vm-2", "app-server-1", "app-server-2");
-    atDr.alwaysHeld("database-primary");
+    atPrimary.neverReleased("group-1-vm-1", "group-1-vm-2", "app-server-1", "app-server-2");
+    atDr.neverReleased("database-primary");
 
     in.dr.apply(failover(CANONICAL, NAMESPACE, "back", "moved", "cluster1"));
     completes(in.dr, NAMESPACE, "back");
