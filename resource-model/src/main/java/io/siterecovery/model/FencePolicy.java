@@ -277,8 +277,7 @@ public final class FencePolicy {
             .putArray("matchExpressions")
             .addObject()
             .put("key", "kubernetes.io/metadata.name");
-    // Every field is set explicitly, because a merge patch does not remove fields that it
-    // omits.
+
     if (namespaces.isEmpty()) {
       expression.put("operator", "Exists");
     } else {

@@ -40,6 +40,10 @@ public final class FencePolicies {
    */
   private static final List<String> VERSIONS = List.of("v1", "v1beta1");
 
+  /** What an API server adds to a policy, apart from empty selectors. */
+  private static final Map<String, String> SERVER_DEFAULTS =
+      Map.of("matchPolicy", "Equivalent", "scope", "*");
+
   private final Tenant tenant;
   private final String policyName;
   private final Map<ClusterId, String> served = new ConcurrentHashMap<>();
@@ -215,40 +219,64 @@ public final class FencePolicies {
   }
 
   private static boolean isIn(List<JsonNode> present, PolicyObject wanted) {
-    ObjectNode content = content(wanted);
-    content.withObject("/metadata").set("name", wanted.object().at("/metadata/name"));
-    return present.stream().anyMatch(found -> KubernetesJson.covers(found, content));
+    JsonNode name = wanted.object().at("/metadata/name");
+    return present.stream()
+        .anyMatch(found -> found.at("/metadata/name").equals(name) && isAsWritten(found, wanted));
+  }
+
+  /**
+   * A field that was added counts as a change, because a selector or a condition can exempt all.
+   */
+  private static boolean isAsWritten(JsonNode present, PolicyObject wanted) {
+    JsonNode spec = present.path("spec").deepCopy();
+    SERVER_DEFAULTS.forEach((field, value) ->
+        spec.findParents(field).stream()
+            .filter(parent -> parent.path(field).asText().equals(value))
+            .forEach(parent -> ((ObjectNode) parent).remove(field)));
+    return KubernetesJson.covers(present, content(wanted))
+        && KubernetesJson.covers(wanted.object().path("spec"), spec);
   }
 
   /** The parts of a policy that this process writes. */
   private static ObjectNode content(PolicyObject policy) {
     ObjectNode content = ResourceJson.mapper().createObjectNode();
     content.putObject("metadata").set("labels", policy.object().at("/metadata/labels"));
-    content.set("spec", policy.object().get("spec"));
+    content.set("spec", policy.object().path("spec").deepCopy());
     return content;
   }
 
   /** Writes a policy only if it differs, because an earlier process has usually installed it. */
   private static Future<Void> ensure(KubernetesApi cluster, PolicyObject policy) {
     String name = policy.object().path("metadata").path("name").asText();
-    ObjectNode content = content(policy);
     return cluster
         .get(policy.kind(), "", name)
-        .compose(present -> {
-          if (present.isEmpty()) {
-            return create(cluster, policy).recover(e -> change(cluster, policy, content, name, e));
+        .compose(found -> {
+          if (found.isEmpty()) {
+            return create(cluster, policy)
+                .recover(e ->
+                    is(e, Reason.ALREADY_EXISTS)
+                        ? cluster.mergePatch(policy.kind(), "", name, content(policy)).mapEmpty()
+                        : Future.failedFuture(e));
           }
-          return KubernetesJson.covers(KubernetesJson.tree(present.get()), content)
-              ? Future.succeededFuture()
-              : cluster.mergePatch(policy.kind(), "", name, content).mapEmpty();
+          JsonNode present = KubernetesJson.tree(found.get());
+          if (isAsWritten(present, policy)) {
+            return Future.succeededFuture();
+          }
+          ObjectNode patch = content(policy);
+          removeOtherFields(patch.withObject("/spec"), present.path("spec"));
+          return cluster.mergePatch(policy.kind(), "", name, patch).mapEmpty();
         });
   }
 
-  private static Future<Void> change(
-      KubernetesApi cluster, PolicyObject policy, ObjectNode content, String name, Throwable e) {
-    return is(e, Reason.ALREADY_EXISTS)
-        ? cluster.mergePatch(policy.kind(), "", name, content).mapEmpty()
-        : Future.failedFuture(e);
+  /** A merge patch keeps the fields that it omits. */
+  private static void removeOtherFields(ObjectNode patch, JsonNode present) {
+    present.forEachEntry((field, value) -> {
+      if (!patch.has(field)) {
+        patch.putNull(field);
+      } else if (patch.get(field) instanceof ObjectNode inner) {
+        removeOtherFields(inner, value);
+      }
+    });
   }
 
   private static boolean is(Throwable e, Reason reason) {
