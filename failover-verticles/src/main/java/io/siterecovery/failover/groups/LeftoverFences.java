@@ -13,6 +13,7 @@ import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.failover.view.LeftoverClaim;
 import io.siterecovery.failover.view.facts.Change;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.platform.Urgency;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -101,7 +102,7 @@ public final class LeftoverFences implements Capability {
     }
     for (LeftoverClaim claim : views.leftoverClaims(namespace)) {
       GroupId group = claim.group();
-      if (views.isInOperation(group) || isSyncing.test(group)) {
+      if (views.isInOperation(group) || isSyncing.test(group) || isRecorded(claim)) {
         isWaiting = true;
       } else if (runtime.mayActFor(group, views.ownership(group))) {
         running.add(effects.unfence(claim));
@@ -109,5 +110,12 @@ public final class LeftoverFences implements Capability {
     }
     await(Future.join(running));
     return isWaiting ? Optional.of(runtime.now().plus(RECHECK)) : Optional.empty();
+  }
+
+  /** A group fences the PVCs of its members, even if their VMs are gone. */
+  private boolean isRecorded(LeftoverClaim claim) {
+    return views.ownership(claim.group()).stream()
+        .flatMap(observed -> observed.ownership().recorded().values().stream())
+        .anyMatch(claims -> claims.contains(FenceEntries.name(claim.entry())));
   }
 }
