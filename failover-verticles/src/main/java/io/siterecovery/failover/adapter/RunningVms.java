@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 public final class RunningVms {
 
   /**
-   * Finds the VMIs, launcher pods and VolumeAttachments that remain of these VMs.
+   * Finds the VMIs, launcher pods and VolumeAttachments that remain of these VMs, and other pods on
+   * their disks. The fence does not stop a pod that exists. It has no attachment while it waits for
+   * a node, or if its volume is local.
    *
+   * @param claims PVCs of these VMs, each with the name of its VM
    * @param volumes PersistentVolumes of these VMs, each with the name of its VM
    */
   public static Future<SourceInspection> inspect(
-      KubernetesApi cluster, String namespace, Set<String> vms, Map<String, String> volumes) {
+      KubernetesApi cluster, String namespace, Set<String> vms, Map<String, String> claims, Map<String, String> volumes) {
     Map<String, String> owners = new ConcurrentHashMap<>();
     Map<String, String> hosts = new ConcurrentHashMap<>();
     Future<List<String>> instances =
@@ -34,15 +38,14 @@ public final class RunningVms {
                 vms.contains(instance.at("/metadata/name").asText())
                     && !isFinal(instance)
                     && isOn(instance, "/status/nodeName", hosts));
-    Future<List<String>> launchers =
+    Future<List<String>> pods =
         cluster.find(
             ResourceKind.POD,
             namespace,
-            "kubevirt.io=virt-launcher",
+            null,
             pod ->
-                vms.contains(vmOf(pod))
-                    && !isFinal(pod)
-                    && isOf(vmOf(pod), pod, owners)
+                !isFinal(pod)
+                    && isOf(ownerOf(pod, vms, claims), pod, owners)
                     && isOn(pod, "/spec/nodeName", hosts));
     Future<List<String>> attachments =
         cluster.find(
@@ -54,10 +57,33 @@ public final class RunningVms {
               return isOf(volumes.get(volume), attachment, owners)
                   && isOn(attachment, "/spec/nodeName", hosts);
             });
-    return Future.all(instances, launchers, attachments)
+    return Future.all(instances, pods, attachments)
         .map(_ ->
             new SourceInspection(
-                instances.result(), launchers.result(), attachments.result(), owners, hosts));
+                instances.result(), pods.result(), attachments.result(), owners, hosts));
+  }
+
+  /** The pods that use one of these PVCs, or would once it exists. */
+  public static Future<List<String>> podsOn(
+      KubernetesApi cluster, String namespace, Set<String> claims) {
+    return cluster.find(
+        ResourceKind.POD,
+        namespace,
+        null,
+        pod -> !isFinal(pod) && claimsOf(pod).anyMatch(claims::contains));
+  }
+
+  private static @Nullable String ownerOf(
+      JsonNode pod, Set<String> vms, Map<String, String> claims) {
+    boolean isLauncher =
+        pod.at("/metadata/labels").path("kubevirt.io").asText().equals("virt-launcher");
+    return isLauncher && vms.contains(vmOf(pod))
+        ? vmOf(pod)
+        : claimsOf(pod).filter(claims::containsKey).map(claims::get).findFirst().orElse(null);
+  }
+
+  private static Stream<String> claimsOf(JsonNode pod) {
+    return pod.at("/spec/volumes").findValuesAsText("claimName").stream();
   }
 
   /** Records the VM of an object. Returns whether the object belongs to one of these VMs. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.NetworkUsers;
+import io.siterecovery.failover.adapter.NewCopies;
 import io.siterecovery.failover.adapter.ObjectUsers;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.definition.DefinitionPair;
@@ -30,6 +31,7 @@ import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
+import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.vertx.core.Future;
@@ -296,7 +298,7 @@ final class SyncPass {
 
   /**
    * A site can open a disk only through the PV and the PVC that are created here. So neither is
-   * created until that site's API server has shown that it enforces their fence.
+   * created until nothing there could use them.
    */
   private Future<Void> ifFenced(DefinitionPair pair, Supplier<Future<Void>> create) {
     ResourceKind kind = pair.id().kind();
@@ -312,20 +314,20 @@ final class SyncPass {
             || kind.equals(ResourceKind.PERSISTENT_VOLUME_CLAIM))) {
       return create.get();
     }
-    return fenced
-        .computeIfAbsent(
-            pair.vm(),
-            _ ->
-                FencePolicies.enforces(
-                    services.ports().cluster(to.name()), group.namespace(), entries))
-        .compose(holds -> {
-          if (holds) {
+    KubernetesApi site = services.ports().cluster(to.name());
+    Future<Boolean> isFenced =
+        fenced.computeIfAbsent(
+            pair.vm(), _ -> FencePolicies.enforces(site, group.namespace(), entries));
+    Set<String> claims =
+        kind.equals(ResourceKind.PERSISTENT_VOLUME) ? Set.of() : Set.of(pair.id().name());
+    return NewCopies.obstacle(isFenced, site, group.namespace(), claims)
+        .compose(obstacle -> {
+          if (obstacle.isEmpty()) {
             return create.get();
           }
           memory.postpone(
               pair,
-              new SyncProblem.Missing(
-                  pair.id(), "is not synced until %s enforces its fence".formatted(to), false),
+              new SyncProblem.Missing(pair.id(), "is not synced until " + obstacle.get(), false),
               SyncRetry.Cause.TRANSIENT,
               runtime.now());
           return Future.succeededFuture();

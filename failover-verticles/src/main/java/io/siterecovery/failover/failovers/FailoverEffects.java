@@ -73,15 +73,17 @@ public final class FailoverEffects {
   /** Asks the source's API server which VMs of the group still run there. */
   public Future<SourceInspection> inspect(GroupId group, Site site) {
     Set<String> vms = site.members().stream().map(Member::name).collect(Collectors.toSet());
+    Map<String, String> claims = new HashMap<>();
     Map<String, String> volumes = new HashMap<>();
     for (Member member : site.members()) {
+      member.disks().forEach(disk -> claims.put(disk.claim(), member.name()));
       member.disks().stream()
           .map(Disk::pvc)
           .flatMap(pvc -> pvc.map(p -> p.volumeName()).stream())
           .forEach(volume -> volumes.put(volume, member.name()));
     }
     return RunningVms.inspect(
-        ports.cluster(site.cluster().name()), group.namespace(), vms, volumes);
+        ports.cluster(site.cluster().name()), group.namespace(), vms, claims, volumes);
   }
 
   private Future<?> topicEnds(Site site, GroupObservation observed, Map<String, Long> ends) {

@@ -356,6 +356,7 @@ final class ProtectionObserver {
                 ports.cluster(here),
                 request.spec().vmNamespace(),
                 Set.of(request.spec().vmName()),
+                Map.of(),
                 volumes))
         .leftovers()
         .isEmpty();

@@ -368,12 +368,12 @@ public final class ProtectionRequests implements Capability {
       return Optional.of(observed.now().plus(RETRY));
     }
     // The cutover brings DRBD up at the other site too.
-    if (RestartStep.of(next) == RestartStep.STOPPING
-        && before.step() == null
-        && !fences.ensure(request)) {
-      String waits =
-          "the disks are ready; waiting for %s to enforce their fence"
-              .formatted(observer.there(request));
+    Optional<String> obstacle =
+        RestartStep.of(next) == RestartStep.STOPPING && before.step() == null
+            ? fences.ensure(request)
+            : Optional.empty();
+    if (obstacle.isPresent()) {
+      String waits = "the disks are ready; waiting until " + obstacle.get();
       if (!waits.equals(before.message())) {
         store(request, before.saying(waits));
       }

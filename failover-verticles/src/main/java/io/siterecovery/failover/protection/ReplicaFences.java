@@ -3,12 +3,16 @@ package io.siterecovery.failover.protection;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.failover.adapter.FencePolicies;
+import io.siterecovery.failover.adapter.NewCopies;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.FencedDisks;
+import io.siterecovery.model.FenceEntries;
+import io.siterecovery.platform.KubernetesApi;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -22,9 +26,9 @@ record ReplicaFences(DeploymentServices services, ProtectionObserver observer) {
   /**
    * Fences the replicas at the other site, unless one of the sites has them fenced.
    *
-   * @return whether that site enforces their fence, so that DRBD may be brought up there
+   * @return what has to happen before DRBD may be brought up there
    */
-  boolean ensure(ObservedRequest request) {
+  Optional<String> ensure(ObservedRequest request) {
     String there = observer.there(request);
     String namespace = request.spec().vmNamespace();
     Set<String> entries = entries(request, there);
@@ -33,7 +37,15 @@ record ReplicaFences(DeploymentServices services, ProtectionObserver observer) {
     if (!missing.isEmpty()) {
       write(request, missing);
     }
-    return await(FencePolicies.enforces(services.ports().cluster(there), namespace, entries));
+    KubernetesApi site = services.ports().cluster(there);
+    Set<String> claims =
+        entries.stream()
+            .filter(FenceEntries::isClaim)
+            .map(FenceEntries::name)
+            .collect(Collectors.toSet());
+    return await(
+        NewCopies.obstacle(
+            FencePolicies.enforces(site, namespace, entries), site, namespace, claims));
   }
 
   /** For a VM that an earlier release has protected. A group fences its own members. */

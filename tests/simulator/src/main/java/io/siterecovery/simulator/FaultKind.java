@@ -133,7 +133,9 @@ public enum FaultKind {
    * it, or with {@link #HALF} the node of a VM that is stopping. With {@link #HOSTS}, a surviving
    * node also reboots.
    */
-  MIDWAY;
+  MIDWAY,
+  /** Users put pods on their VMs' PVCs, at either site, and also before the PVC exists there. */
+  PODS;
 
   private static final String NONE = "none";
   private static final String DEFAULT = "default";

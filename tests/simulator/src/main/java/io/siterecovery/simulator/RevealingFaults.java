@@ -46,6 +46,8 @@ final class RevealingFaults {
           "broker,nodes",
           "only-members-run-twice",
           "doubles",
+          "pods-are-overlooked",
+          "pods",
           "history-ignored",
           "failbacks",
           "no-stop-in-an-emergency",

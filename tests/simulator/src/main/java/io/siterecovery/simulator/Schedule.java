@@ -215,7 +215,9 @@ public final class Schedule {
     if (wanted.contains(FaultKind.RESCUES)) {
       layout = Disaster.layout(layout, wanted);
     }
-    if (wanted.contains(FaultKind.DISKS) || wanted.contains(FaultKind.NETWORKS)) {
+    if (wanted.contains(FaultKind.DISKS)
+        || wanted.contains(FaultKind.NETWORKS)
+        || (wanted.contains(FaultKind.PODS) && random.chance(0.5))) {
       layout = layout.emptied();
     }
     if (wanted.contains(FaultKind.UNREACHABLE)) {
@@ -250,7 +252,8 @@ public final class Schedule {
             FaultKind.DOUBLES,
             FaultKind.FAILBACKS,
             FaultKind.MIDWAY,
-            FaultKind.PORTS)
+            FaultKind.PORTS,
+            FaultKind.PODS)
         .filter(allowed::contains)
         .forEach(wanted::add);
     return wanted;
@@ -285,6 +288,9 @@ public final class Schedule {
     }
     if (faults.has(FaultKind.DOUBLES)) {
       users.startTwice();
+    }
+    if (faults.has(FaultKind.PODS)) {
+      new PodOwners(events, new RandomSource(~seed), trace, world, chaosEnds).start();
     }
     if (faults.has(FaultKind.CHANGES)) {
       changes.start();

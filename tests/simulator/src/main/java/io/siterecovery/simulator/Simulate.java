@@ -63,18 +63,19 @@ public final class Simulate implements Callable<Integer> {
         "Operations: git, people, orders, sites, emergencies, hub, taints.",
         "DRBD: timeouts, freezes, bitmaps, standalone, unreachable, actions.",
         "Ownership and membership: records, members.",
-        "Permanent site loss in every seed: rescues. Combine it with hosts, modules, consistent, names, copies, disks, edits, half, returns, namespaces, claims, cables, ports.",
+        "Permanent site loss in every seed: rescues. Combine it with hosts, modules, consistent, names, copies, disks, edits, half, returns, namespaces, claims, cables, ports, midway.",
         "Must not affect the outcome: tiebreakers, verify.",
         "Users edit and clone objects: changes.",
         "Groups use selectors, included resources, mapped networks and DNS names: networks.",
         "VMs are made to prefer their replicas: placement.",
         "A VM is started at both sites before it joins its group: doubles.",
+        "Users put pods on their VMs' PVCs, at either site: pods.",
         "A group fails over and back, and the first Failover is recreated: failbacks.",
         "One replica at each site, in every seed: thirdsite (a tie-breaker on the quorum cluster), diskless (VMs also run on nodes without a replica), operator (the DRBD Operator's disks).",
         "Node agents alone, with arbitrary requests: requests.",
         "A ProtectionRequest, with any of the faults from calls to replication: protections.",
         "VMs start from snapshots, with any of the faults from calls to clocks, agents, timeouts and thirdsite: snapshots.",
-        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, failbacks, ports, protections, snapshots, thirdsite, diskless and operator)."
+        "Presets, which a list can include: none; default; mixed (infrastructure, DRBD, permanent site loss, tiebreakers and verify); all (everything except requests, changes, networks, placement, doubles, failbacks, ports, midway, pods, protections, snapshots, thirdsite, diskless and operator)."
       })
   private @Nullable String faults;
 

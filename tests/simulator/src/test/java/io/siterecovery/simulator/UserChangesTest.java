@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The control plane deletes and reverts nothing that a user made. */
+/** The control plane deletes, reverts and overlooks nothing that a user made. */
 @Tag("resource-sync")
 class UserChangesTest {
 
@@ -29,6 +29,14 @@ class UserChangesTest {
             FaultKind.EMERGENCIES,
             FaultKind.CRASHES,
             FaultKind.CALLS),
+        "");
+  }
+
+  @Test
+  void no_pod_writes_at_the_site_that_does_not_own_its_disk() {
+    Workers.check(
+        SCHEDULES,
+        EnumSet.of(FaultKind.PODS, FaultKind.ORDERS, FaultKind.SITES, FaultKind.EMERGENCIES),
         "");
   }
 

@@ -11,35 +11,35 @@ import java.util.stream.Stream;
  * Cached answers do not count.
  *
  * @param instances VMIs that exist and are not final
- * @param launchers virt-launcher pods that exist
+ * @param pods the VMs' launcher pods, and any other pods that name their PVCs
  * @param attachments VolumeAttachments of the group's volumes
- * @param owners the VM of each launcher pod and attachment, if it is known
- * @param hosts the node of each VMI, launcher pod and attachment, if it is known
+ * @param owners the VM of each pod and attachment, if it is known
+ * @param hosts the node of each VMI, pod and attachment, if it is known
  */
 public record SourceInspection(
     List<String> instances,
-    List<String> launchers,
+    List<String> pods,
     List<String> attachments,
     Map<String, String> owners,
     Map<String, String> hosts) {
 
   public SourceInspection {
     instances = List.copyOf(instances);
-    launchers = List.copyOf(launchers);
+    pods = List.copyOf(pods);
     attachments = List.copyOf(attachments);
     owners = Map.copyOf(owners);
     hosts = Map.copyOf(hosts);
   }
 
   public SourceInspection(
-      List<String> instances, List<String> launchers, List<String> attachments) {
-    this(instances, launchers, attachments, Map.of(), Map.of());
+      List<String> instances, List<String> pods, List<String> attachments) {
+    this(instances, pods, attachments, Map.of(), Map.of());
   }
 
   public SourceInspection withoutHosts(Set<String> lost) {
     return new SourceInspection(
         instances.stream().filter(vm -> !guestIsOn(lost, vm)).toList(),
-        launchers.stream().filter(pod -> !lost.contains(host(pod))).toList(),
+        pods.stream().filter(pod -> !lost.contains(host(pod))).toList(),
         attachments.stream().filter(a -> !lost.contains(host(a))).toList(),
         owners,
         hosts);
@@ -47,14 +47,14 @@ public record SourceInspection(
 
   /**
    * KubeVirt names the node of a VMI only when its guest starts. Until then the nodes of its
-   * launcher pods decide.
+   * pods decide.
    */
   private boolean guestIsOn(Set<String> lost, String vm) {
     if (!host(vm).isEmpty()) {
       return lost.contains(host(vm));
     }
-    List<String> pods = launchers.stream().filter(pod -> vm.equals(owners.get(pod))).toList();
-    return !pods.isEmpty() && pods.stream().allMatch(pod -> lost.contains(host(pod)));
+    List<String> own = pods.stream().filter(pod -> vm.equals(owners.get(pod))).toList();
+    return !own.isEmpty() && own.stream().allMatch(pod -> lost.contains(host(pod)));
   }
 
   private String host(String name) {
@@ -64,7 +64,7 @@ public record SourceInspection(
   public SourceInspection without(Set<String> vms) {
     return new SourceInspection(
         instances.stream().filter(vm -> !vms.contains(vm)).toList(),
-        launchers.stream().filter(pod -> !vms.contains(owners.get(pod))).toList(),
+        pods.stream().filter(pod -> !vms.contains(owners.get(pod))).toList(),
         attachments.stream().filter(a -> !vms.contains(owners.get(a))).toList(),
         owners,
         hosts);
@@ -74,7 +74,7 @@ public record SourceInspection(
   public List<ProofGap> leftovers() {
     return Stream.of(
             instances.stream().map(vm -> left("VMI", vm, Set.of(vm))),
-            launchers.stream().map(pod -> left("launcher pod", pod, owner(pod))),
+            pods.stream().map(pod -> left("pod", pod, owner(pod))),
             attachments.stream().map(a -> left("VolumeAttachment", a, owner(a))))
         .flatMap(all -> all)
         .toList();

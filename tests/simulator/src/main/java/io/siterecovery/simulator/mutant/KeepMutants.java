@@ -8,13 +8,15 @@ import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesJson;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Bugs in which the control plane deletes or reverts what users created. */
+/** Bugs in which the control plane deletes, reverts or overlooks what users created. */
 final class KeepMutants {
 
   static List<Mutant> all() {
@@ -32,7 +34,22 @@ final class KeepMutants {
         Mutant.acting(
             "active-site-always-wins",
             "a VM that was edited at both sites is overwritten",
-            ports -> reading(ports, annotations -> annotations.put(ApiGroups.ADOPT, "true"))));
+            ports -> reading(ports, annotations -> annotations.put(ApiGroups.ADOPT, "true"))),
+        Mutant.acting(
+            "pods-are-overlooked",
+            "a PVC is copied to a site at which a user's pod already waits for it",
+            ports -> AlteredApi.atSites(ports, KeepMutants::listingOnlyLaunchers)));
+  }
+
+  private static KubernetesApi listingOnlyLaunchers(KubernetesApi sound) {
+    return new AlteredApi(sound) {
+      @Override
+      public Future<List<GenericKubernetesResource>> list(
+          ResourceKind kind, @Nullable String namespace, @Nullable String labels) {
+        return sound.list(
+            kind, namespace, kind.equals(ResourceKind.POD) ? "kubevirt.io=virt-launcher" : labels);
+      }
+    };
   }
 
   /**

@@ -10,7 +10,9 @@ import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.UserPod;
 import io.siterecovery.simulator.world.World;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +23,20 @@ import java.util.stream.Stream;
 
 /**
  * DisksAreFenced: a user may try at any moment to create a pod or another VM on a protected PVC, at
- * either site. That must fail at the site that does not own the disk.
+ * either site. No such pod writes at the site that does not own the disk.
  *
- * <p>Such attempts at random times would miss short gaps. So these rules try after each write that
+ * <p>Users' attempts at random times miss short gaps. So these rules also try after each write that
  * could open one: a new copy, the removal of an entry, a transfer, and any change of a Node or a
  * start guard at a site that has missed a transfer.
  */
 final class FenceRules {
 
-  private record Pvc(String site, Group group, Machine machine, String name) {}
+  private record Pvc(String site, Group group, Machine machine, String name) {
+
+    Pvc atOtherSite() {
+      return new Pvc(World.otherThan(site), group, machine, name);
+    }
+  }
 
   private final World world;
   private final StoredState truth;
@@ -37,6 +44,9 @@ final class FenceRules {
 
   /** The PVCs that a transfer could not fence, with the boots that their site had then. */
   private final Map<Pvc, Set<String>> missed = new LinkedHashMap<>();
+
+  /** Pods at a site that was cut off when it lost their disk, or that a user confirmed as off. */
+  private final Set<UserPod> outOfReach = new HashSet<>();
 
   FenceRules(World world, StoredState truth, Violations found) {
     this.world = world;
@@ -66,6 +76,27 @@ final class FenceRules {
     }
   }
 
+  void checkStep() {
+    for (UserPod pod : world.pods()) {
+      Pvc pvc = pvcOf(pod);
+      if (missed.containsKey(pvc) && !isFenced(pvc)) {
+        outOfReach.add(pod);
+      } else if (pod.canWrite() && !outOfReach.contains(pod) && isOwnedElsewhere(pvc)) {
+        violated(pvc, "is written by " + pod);
+      }
+    }
+  }
+
+  private Pvc pvcOf(UserPod pod) {
+    Machine vm = pod.machine();
+    return new Pvc(
+        pod.site(), truth.groupOf(vm.namespace(), vm.name()).orElseThrow(), vm, pod.claim());
+  }
+
+  private boolean isOwnedElsewhere(Pvc pvc) {
+    return truth.hasJoined(pvc.group(), pvc.machine()) && owns(pvc.atOtherSite());
+  }
+
   private static boolean isRemovedBy(Change change, Pvc pvc) {
     String entry = FenceEntries.ofClaim(pvc.name());
     return change.key().namespace().equals(pvc.group().namespace())
@@ -74,7 +105,7 @@ final class FenceRules {
   }
 
   private void unfenced(Pvc pvc) {
-    Pvc other = new Pvc(World.otherThan(pvc.site()), pvc.group(), pvc.machine(), pvc.name());
+    Pvc other = pvc.atOtherSite();
     if (!owns(pvc) && exists(pvc) && exists(other) && !isFenced(other)) {
       violated(pvc, "was unfenced while the other site can open it");
     }
@@ -88,6 +119,11 @@ final class FenceRules {
         || !(StoredState.read(before).owner() instanceof Owner.Moving(var from, var to))
         || !StoredState.read(now).owner().isAt(to)) {
       return;
+    }
+    boolean isConfirmed =
+        StoredState.read(now).lock().flatMap(l -> truth.users().confirmation(l.uid())).isPresent();
+    if (isConfirmed || !world.reaches(from.name())) {
+      world.pods().stream().filter(pod -> pod.site().equals(from.name())).forEach(outOfReach::add);
     }
     Map<String, Set<String>> members = StoredState.read(now).recorded();
     missed.keySet().removeIf(this::owns);

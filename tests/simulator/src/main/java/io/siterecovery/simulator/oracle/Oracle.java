@@ -210,6 +210,7 @@ public final class Oracle {
         }
       }
     }
+    fences.checkStep();
     if (events.micros() >= nextSample) {
       nextSample = events.micros() + 5 * EventQueue.SECOND;
       loss.checkStep();
@@ -229,6 +230,8 @@ public final class Oracle {
       }
       if (resource.primaryCount() > 1
           && resource.quoratePrimaries() > 1
+          // A pod may share an RWX disk at the active site. DisksAreFenced checks where it writes.
+          && resource.primaries().noneMatch(Replica::isOpenInPod)
           && world.guestsOf(resource).noneMatch(this::isExcused)) {
         found(
             "SinglePrimary",

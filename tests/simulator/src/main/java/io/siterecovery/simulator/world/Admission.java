@@ -76,6 +76,12 @@ public final class Admission {
           || deniesPod(key.namespace(), now.at("/spec/volumes").findValuesAsText("claimName"))) {
         throw refused("VMI", key);
       }
+    } else if (kind.equals(ResourceKind.POD) && before == null && now != null) {
+      List<String> claims = now.at("/spec/volumes").findValuesAsText("claimName");
+      if (deniesPod(key.namespace(), claims)
+          || claims.stream().anyMatch(claim -> holdsClaim(key.namespace(), claim))) {
+        throw refused("the PVC of pod", key);
+      }
     } else if (kind.equals(ResourceKind.CONFIG_MAP) && key.name().equals(ApiGroups.FENCE)) {
       guard(author, key.namespace());
     } else if (kind.equals(ResourceKind.GROUP_OWNERSHIP) && before != null && now != null) {

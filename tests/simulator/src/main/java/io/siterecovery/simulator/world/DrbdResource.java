@@ -297,7 +297,7 @@ public final class DrbdResource {
   }
 
   void close(Replica replica) {
-    if (replica.open) {
+    if (replica.open && !replica.isOpenInPod()) {
       replica.open = false;
       replica.primary = replica.promoted;
       touched(replica);
@@ -442,6 +442,7 @@ public final class DrbdResource {
     replica.up = on;
     if (!on) {
       replica.worsens(replica.disk, events.micros());
+      replica.pods.clear();
       replica.open = false;
       replica.primary = false;
       replica.promoted = false;

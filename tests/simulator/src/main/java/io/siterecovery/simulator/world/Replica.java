@@ -37,6 +37,9 @@ public final class Replica {
 
   final List<Link> links = new ArrayList<>();
 
+  /** The users' pods that keep the device open. */
+  final List<UserPod> pods = new ArrayList<>();
+
   boolean up = true;
   boolean open;
   boolean primary;
@@ -167,6 +170,10 @@ public final class Replica {
 
   public boolean isOpen() {
     return open;
+  }
+
+  public boolean isOpenInPod() {
+    return !pods.isEmpty();
   }
 
   public boolean hasQuorum() {

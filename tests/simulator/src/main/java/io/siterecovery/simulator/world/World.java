@@ -10,6 +10,7 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -49,6 +50,7 @@ public final class World {
   private final ThirdSite thirdSite;
   private final Set<DrbdResource> visible = new HashSet<>();
   private final Set<Quirk> quirks = EnumSet.noneOf(Quirk.class);
+  final List<UserPod> pods = new ArrayList<>();
   private boolean replicationCut;
   private boolean factsMayBeLate;
 
@@ -450,6 +452,11 @@ public final class World {
 
   public Map<String, Agent> agents() {
     return agents;
+  }
+
+  /** All pods that users have created, including those that have ended. */
+  public List<UserPod> pods() {
+    return Collections.unmodifiableList(pods);
   }
 
   public Stream<Guest> guests(Machine machine) {

@@ -1,0 +1,45 @@
+package io.siterecovery.failover.adapter;
+
+import io.siterecovery.platform.KubernetesApi;
+import io.vertx.core.Future;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds out whether a site may get the copy of a disk, which is so if nothing there could open it.
+ *
+ * <p>The fence refuses new pods. But a pod may be older than the fence, and wait for a PVC that does
+ * not exist yet, as when Git has applied a backup job to both sites. It would start as soon as the
+ * copy appears. So the pods are read after the fence has proved to be enforced, when no more of them
+ * can be added.
+ */
+public final class NewCopies {
+
+  /**
+   * What has to happen before these PVCs may be created, as a clause that follows "until".
+   *
+   * @param isFenced whether the site {@linkplain FencePolicies#enforces enforces} their entries
+   * @param claims empty for an object that no pod can name
+   */
+  public static Future<Optional<String>> obstacle(
+      Future<Boolean> isFenced, KubernetesApi site, String namespace, Set<String> claims) {
+    return isFenced.compose(holds -> {
+      if (!holds) {
+        return Future.succeededFuture(Optional.of(site.name() + " enforces the fence"));
+      }
+      if (claims.isEmpty()) {
+        return Future.succeededFuture(Optional.empty());
+      }
+      return RunningVms.podsOn(site, namespace, claims)
+          .map(pods ->
+              pods.stream()
+                  .sorted()
+                  .findFirst()
+                  .map(pod ->
+                      "you delete the pod %s/%s on %s, which would open the disk there"
+                          .formatted(namespace, pod, site.name())));
+    });
+  }
+
+  private NewCopies() {}
+}
