@@ -8,10 +8,10 @@ import java.util.Set;
 /**
  * Finds out whether a site may get the copy of a disk, which is so if nothing there could open it.
  *
- * <p>The fence refuses new pods. But a pod may be older than the fence, and wait for a PVC that does
- * not exist yet, as when Git has applied a backup job to both sites. It would start as soon as the
- * copy appears. So the pods are read after the fence has proved to be enforced, when no more of them
- * can be added.
+ * <p>The fence refuses new pods. But a pod may be older than the fence, and wait for a PVC that
+ * does not exist yet, as when Git has applied a backup job to both sites. It would start as soon as
+ * the copy appears. So the pods are read after the fence has proved to be enforced, when no more of
+ * them can be added.
  */
 public final class NewCopies {
 

@@ -26,7 +26,11 @@ public final class RunningVms {
    * @param volumes PersistentVolumes of these VMs, each with the name of its VM
    */
   public static Future<SourceInspection> inspect(
-      KubernetesApi cluster, String namespace, Set<String> vms, Map<String, String> claims, Map<String, String> volumes) {
+      KubernetesApi cluster,
+      String namespace,
+      Set<String> vms,
+      Map<String, String> claims,
+      Map<String, String> volumes) {
     Map<String, String> owners = new ConcurrentHashMap<>();
     Map<String, String> hosts = new ConcurrentHashMap<>();
     Future<List<String>> instances =

@@ -31,8 +31,7 @@ public record SourceInspection(
     hosts = Map.copyOf(hosts);
   }
 
-  public SourceInspection(
-      List<String> instances, List<String> pods, List<String> attachments) {
+  public SourceInspection(List<String> instances, List<String> pods, List<String> attachments) {
     this(instances, pods, attachments, Map.of(), Map.of());
   }
 
@@ -46,8 +45,8 @@ public record SourceInspection(
   }
 
   /**
-   * KubeVirt names the node of a VMI only when its guest starts. Until then the nodes of its
-   * pods decide.
+   * KubeVirt names the node of a VMI only when its guest starts. Until then the nodes of its pods
+   * decide.
    */
   private boolean guestIsOn(Set<String> lost, String vm) {
     if (!host(vm).isEmpty()) {

@@ -10,7 +10,6 @@ import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,19 +2,11 @@ package io.siterecovery.failover.core.group.status;
 
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
-import io.siterecovery.failover.core.definition.DefinitionPair.Direction;
-import io.siterecovery.failover.core.definition.SyncResult;
-import io.siterecovery.failover.core.failover.MissingPrerequisite;
-import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
-import io.siterecovery.failover.core.failover.StopObstacles;
-import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.fit.StartCheck;
-import io.siterecovery.failover.core.group.membership.ReplicatedDisks;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.membership.SpecRevision;
-import io.siterecovery.failover.core.group.membership.SyncDirection;
 import io.siterecovery.failover.core.group.membership.Validation;
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
@@ -25,9 +17,6 @@ import io.siterecovery.failover.core.group.model.ReplicationHealth;
 import io.siterecovery.failover.core.group.network.ReachableCondition;
 import io.siterecovery.failover.core.group.power.MigratedVms;
 import io.siterecovery.failover.core.group.power.PowerConflict;
-import io.siterecovery.failover.core.group.power.Sides;
-import io.siterecovery.failover.core.group.power.StuckVms;
-import io.siterecovery.failover.core.loss.LossCaveats;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -39,7 +28,6 @@ import io.siterecovery.failover.core.status.ReportedGroup;
 import io.siterecovery.failover.core.status.RiskRecord;
 import io.siterecovery.model.Availability;
 import io.siterecovery.model.Condition;
-import io.siterecovery.model.FailoverStatus.LossCaveat;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatus.DataAtRisk;
 import io.siterecovery.model.ProtectionGroupStatus.MemberStatus;
@@ -49,13 +37,9 @@ import io.siterecovery.model.UnprotectedVm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -96,15 +80,12 @@ public final class GroupReport {
 
   private @Nullable List<Condition> shared;
 
-  /** The current sync target and its problems. */
-  private record SyncState(Optional<ClusterId> at, SyncResult found) {}
-
   public GroupReport(GroupObservation observed) {
     this.observed = observed;
     this.sites = observed.sites().stream().map(Site::cluster).toList();
     this.replication =
         new ReplicationHealth(observed.replication(), sites, observed.activeSite(), observed.now());
-    this.validations = new GroupValidation(observed, this::willBeCopiedTo);
+    this.validations = new GroupValidation(observed, site -> syncState().willBeCopiedTo(site));
     this.tests = new TestHistory(observed);
     this.snapshots = new SnapshotReport(observed);
     this.startResources = new StartResources(observed);
@@ -177,68 +158,9 @@ public final class GroupReport {
    */
   public ObservedGroup preflightInput(
       Optional<ClusterId> target, boolean emergency, StartCheck start) {
-    Map<ClusterId, Side> sides = new LinkedHashMap<>();
-    observed.sites().forEach(site -> sides.put(site.cluster(), new Sides(observed).of(site)));
-    List<MissingPrerequisite> missing = new ArrayList<>();
-    target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
-    if (!emergency) {
-      missing.addAll(startResources.omittedDisks());
-      target.map(startResources::unsettledVms).ifPresent(missing::addAll);
-      target.map(this::uncheckedEdits).ifPresent(missing::addAll);
-      target
-          .map(syncState().found()::preventing)
-          .ifPresent(all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
-      target
-          .filter(to -> !observed.activeSite().equals(Optional.of(to)))
-          .map(new Sides(observed)::missingPolicies)
-          .ifPresent(all -> all.forEach(what -> missing.add(new MissingPrerequisite(what))));
-    }
-    return new ObservedGroup(
-        observed
-            .ownership()
-            .map(ObservedOwnership::ownership)
-            .map(o -> o.withMoreNotRecovered(notRecovered())),
-        failure().or(() -> observed.frozenBy()).or(() -> unfitClasses(target)),
-        replication.verdict(routine::explanation),
-        missing,
-        sides,
-        observed.replication(),
-        target.filter(this::isBeingCopiedTo).isPresent(),
-        emergency ? Optional.empty() : readinessConditions().refusal(),
-        observed.frozenBy(),
-        remarks(target, emergency, start),
-        target.map(to -> StuckVms.of(observed, to)).orElse(StopObstacles.NOTHING),
-        emergency ? List.of() : start.obstacles());
-  }
-
-  private List<String> remarks(Optional<ClusterId> target, boolean emergency, StartCheck start) {
-    List<String> remarks = new ArrayList<>();
-    for (ClusterId to : target.stream().toList()) {
-      Obstacle.describe(emergency ? start.obstacles() : List.of(), Obstacle::vm)
-          .forEach(line -> remarks.add("would wait to start on %s: %s".formatted(to, line)));
-      remarks.addAll(start.remarks(to.name()));
-    }
-    observed.restrictions().refusesMembers().ifPresent(remarks::add);
-    remarks.addAll(emergency ? emergencyRemarks(target) : readinessConditions().remarks());
-    return remarks;
-  }
-
-  private List<String> emergencyRemarks(Optional<ClusterId> target) {
-    List<String> remarks = new ArrayList<>(siteLoss.remarks(target));
-    target.ifPresent(to ->
-        remarks.addAll(ReachableCondition.emergencyWarnings(observed, observed.otherThan(to))));
-    return remarks;
-  }
-
-  private Set<String> notRecovered() {
-    return observed.activeSite().map(observed::notRecoveredAt).orElse(Set.of());
-  }
-
-  private Optional<String> unfitClasses(Optional<ClusterId> target) {
-    return target
-        .flatMap(observed::site)
-        .filter(Site::known)
-        .flatMap(s -> Validation.unfitClasses(s, new ReplicatedDisks(observed)));
+    return new PreflightInput(
+            observed, syncState(), startResources, siteLoss, this::readinessConditions)
+        .of(target, emergency, start, failure(), replication.verdict(routine::explanation));
   }
 
   private ReadinessConditions readinessConditions() {
@@ -267,38 +189,15 @@ public final class GroupReport {
     return warnings;
   }
 
-  /** After a restart, a planned failover must wait for the sync to report what it holds back. */
-  private List<MissingPrerequisite> uncheckedEdits(ClusterId target) {
-    return awaitsDefinitions() && isBeingCopiedTo(target)
-        ? new EditFit(observed, target, syncState().found().quota())
-            .expected().stream()
-                .map(edit -> new MissingPrerequisite("the latest definition of VM " + edit.vm()))
-                .toList()
-        : List.of();
-  }
-
-  private boolean isBeingCopiedTo(ClusterId site) {
-    return syncState().at().filter(site::equals).isPresent()
-        && syncState().found().preventing(site).isEmpty();
-  }
-
-  /** The copies that a VM's former group has deleted can take a while to disappear. */
-  private boolean willBeCopiedTo(ClusterId site) {
-    return syncState().at().filter(site::equals).isPresent() && !syncState().found().isStuck();
-  }
-
   /** Whether resources still have to be compared with or synced to the standby site. */
   public boolean awaitsDefinitions() {
-    return syncState().at().isPresent() && !syncState().found().compared();
+    return syncState().awaitsDefinitions();
   }
 
   private SyncState syncState() {
     SyncState known = syncState;
     if (known == null) {
-      Optional<ClusterId> at = SyncDirection.of(observed).map(Direction::to);
-      // Problems are stale once their site is no longer the sync target.
-      boolean current = at.isPresent() && observed.definitions().site().equals(at);
-      known = new SyncState(at, current ? observed.definitions() : SyncResult.NONE);
+      known = SyncState.of(observed);
       syncState = known;
     }
     return known;
@@ -382,7 +281,8 @@ public final class GroupReport {
         GroupFindings.of(
             new ReportedGroup(observed.group(), status, copy.spec().rpoSeconds()),
             unexcused(status),
-            context(members),
+            new FindingEvidence(observed, downNodes, availability)
+                .of(validations.activeSite(), members),
             before.findings()));
   }
 
@@ -438,44 +338,6 @@ public final class GroupReport {
             && diverged.differences().isEmpty()
             && new RefusedLinks(observed.replication(), observed.now()).unreportedNodes().isEmpty();
     return state.equals("OutOfSync") && complete ? "InSync" : state;
-  }
-
-  private GroupFindings.Context context(List<MemberStatus> members) {
-    Optional<ReplicaRebuild.Report> rebuild = ReplicaRebuild.of(observed);
-    return new GroupFindings.Context(
-        sites.stream().map(ClusterId::name).toList(),
-        observed.sites().stream()
-            .filter(site -> !site.known())
-            .map(site -> site.cluster().name())
-            .collect(Collectors.toSet()),
-        rebuild.map(ReplicaRebuild.Report::disks).orElse(List.of()),
-        rebuild.stream().flatMap(report -> report.commands().stream()).toList(),
-        new StorageSetup(observed).mismatches(),
-        new StorageSetup(observed).unsafeClasses(),
-        downNodes.all(members),
-        downNodes.stillOutOfService(),
-        downNodes.drained(),
-        validations.activeSite().stream()
-            .flatMap(site ->
-                site.members().stream()
-                    .flatMap(
-                        member -> Validation.unprotectedDisks(observed, site, member).stream()))
-            .toList(),
-        new DoubleWriters(observed).all(),
-        TwoPrimaries.openAtStandby(observed),
-        validations
-            .activeSite()
-            .filter(
-                site -> site.members().stream().anyMatch(vm -> availability.isBlocked(site, vm)))
-            .isPresent(),
-        OverrunPauses.commands(observed, disk -> !availability.mayBeSuspended(disk)),
-        observed.replacedDisks(),
-        new TerminatingReplicas(observed).all(),
-        observed.activeSite().stream()
-            .flatMap(site -> LossCaveats.ofCrashes(observed.replication(), site).stream())
-            .map(LossCaveat::message)
-            .toList(),
-        observed.now());
   }
 
   private List<Condition> conditions(
