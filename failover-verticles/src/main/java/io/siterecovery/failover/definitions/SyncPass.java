@@ -325,9 +325,12 @@ final class SyncPass {
           if (obstacle.isEmpty()) {
             return create.get();
           }
+          // A fence takes effect within moments, whereas only a user can remove a pod.
+          boolean needsUser = isFenced.result();
           memory.postpone(
               pair,
-              new SyncProblem.Missing(pair.id(), "is not synced until " + obstacle.get(), false),
+              new SyncProblem.Missing(
+                  pair.id(), "is not synced until " + obstacle.get(), needsUser),
               SyncRetry.Cause.TRANSIENT,
               runtime.now());
           return Future.succeededFuture();

@@ -9,9 +9,17 @@ import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.UserPod;
 import io.siterecovery.simulator.world.World;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /** Users who run jobs on their VMs' disks, at whichever site. */
 final class PodOwners extends ScheduledActions {
+
+  private record Disk(String site, Machine machine, String claim) {}
+
+  /** The PVCs that have been fenced, or have belonged to a member at its active site. */
+  private final Set<Disk> protectedAt = new HashSet<>();
 
   PodOwners(EventQueue events, RandomSource random, RunTrace trace, World world, long until) {
     super(events, random, trace, world, until);
@@ -27,8 +35,12 @@ final class PodOwners extends ScheduledActions {
     Group group = anyGroup();
     Machine machine = random.of(group.machines());
     String claim = random.of(machine.claims());
-    if (isOwnPvc(site, machine, claim) && !hasJoined(group, machine)) {
-      // Nothing protects this disk yet. The fault DOUBLES covers that.
+    if (world.at(site).admission().deniesPod(group.namespace(), List.of(claim))
+        || (world.isActiveAt(group, site) && hasJoined(group, machine))) {
+      protectedAt.add(new Disk(site, machine, claim));
+    }
+    if (isOwnPvc(site, machine, claim) && !protectedAt.contains(new Disk(site, machine, claim))) {
+      // A PVC that a user has made is open until its site first enforces the fence.
       return;
     }
     UserPod pod = new UserPod(world, events, trace, site, machine, claim);
