@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -157,12 +158,15 @@ final class GroupObserver {
                 register.labels(group, d)));
     List<String> present = surplus.without(named);
     List<Site> listed = clusters.stream().map(c -> site(c, group, present)).toList();
+    Predicate<String> isDead =
+        node ->
+            new Replications(view, tenant).of(listed, ownership).verdicts(now).of(node).isDead();
     PendingMembers pending =
         ownership
             .filter(_ -> !isCandidate)
             .map(ObservedOwnership::ownership)
             .flatMap(o -> Membership.of(listed, o, o.fencingToken(tenant.name(), group)))
-            .map(Membership::pending)
+            .map(members -> members.pending(isDead))
             .orElse(PendingMembers.NONE)
             .and(isCandidate ? Map.of() : new Provisioning(group.namespace()).newVms(listed));
     List<Site> sites = listed.stream().map(pending::without).toList();

@@ -83,9 +83,13 @@ final class RepeatedFailover {
     }
     Side side = at.sides().get(target);
     if (side == null || side.without(NotRecovered.names(out)).allRunning()) {
-      return result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)
-          ? waitOrRefuse(pending, observed, why)
-          : new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
+      if (result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)) {
+        return waitOrRefuse(pending, observed, why);
+      }
+      // A listed VM at the other site needs an outcome, although nothing can be done for it.
+      if (side == null || side.unjoined().isEmpty()) {
+        return new Failed(new ReadinessCause.AlreadyThere(known.group(), target));
+      }
     }
     return begin(pending, request, observed, accepted(here).withNotRecovered(out));
   }

@@ -13,12 +13,14 @@ import io.siterecovery.failover.core.failover.FailoverState.Failed;
 import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.failover.ObservedGroup.Health.State;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Ownership.HistoryEntry;
 import io.siterecovery.failover.core.replication.Resync;
+import io.siterecovery.model.UnprotectedVm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -243,5 +245,17 @@ class PreflightTest extends PreflightScene {
             StartingVms.class, s -> assertThat(s.accepted().isRetry()).isTrue());
     source = SILENT;
     assertWaitsThenRefused("NotAnswering");
+  }
+
+  @Test
+  void a_listed_vm_at_the_other_site_gets_an_outcome_although_all_members_are_there() {
+    wanted = SOURCE;
+    UnprotectedVm late = new UnprotectedVm("late", UnprotectedVm.NO_GROUP, "it runs elsewhere");
+    source =
+        new Side(true, source.vms(), source.desired(), false, Set.of(), List.of(), List.of(late));
+
+    assertThat(evaluate())
+        .isInstanceOfSatisfying(
+            StartingVms.class, s -> assertThat(s.accepted().isRetry()).isTrue());
   }
 }

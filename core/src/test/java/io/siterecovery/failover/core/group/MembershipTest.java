@@ -13,13 +13,16 @@ import io.siterecovery.failover.core.group.model.GroupEffect.Unfence;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteOwnership;
 import io.siterecovery.failover.core.group.model.Membership;
 import io.siterecovery.failover.core.group.model.PendingMembers;
+import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.guard.BootRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.model.UnprotectedVm;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** By default, the group lists a VM that it has not recorded, and that runs at the active site. */
@@ -160,6 +163,35 @@ class MembershipTest extends GroupScene {
   }
 
   @Test
+  void a_former_member_is_left_running_at_the_standby_site_unless_its_node_is_dead() {
+    ownership = Optional.of(MOVED);
+    source.up();
+    assertThat(membership().pending(_ -> true).vms()).as("never protected").containsKey("vm");
+
+    target.fenced(AT_SOURCE);
+    assertThat(waitsAt()).contains(SOURCE);
+    assertThat(membership().pending(_ -> true).vms()).isEmpty();
+  }
+
+  @Test
+  void the_active_site_lacks_only_the_pending_vms_of_the_other_site() {
+    target.up();
+    standing = standing.with(ExcessMembers.NONE, pending(), Optional.empty());
+    assertThat(unjoinedAtActiveSite()).containsExactly("vm");
+
+    PendingMembers here =
+        PendingMembers.NONE.and(Map.of("vm", new PendingMembers.Wait(SOURCE, "importing", false)));
+    standing = standing.with(ExcessMembers.NONE, here, Optional.empty());
+    assertThat(unjoinedAtActiveSite()).isEmpty();
+  }
+
+  private Stream<String> unjoinedAtActiveSite() {
+    return new GroupReport(observe())
+        .preflightInput(Optional.of(SOURCE), false).sides().get(SOURCE).unjoined().stream()
+            .map(UnprotectedVm::name);
+  }
+
+  @Test
   void a_vm_that_exists_only_at_the_standby_site_is_left_alone() {
     source.down().exists = false;
 
@@ -240,7 +272,7 @@ class MembershipTest extends GroupScene {
   }
 
   private PendingMembers pending() {
-    return membership().pending();
+    return membership().pending(_ -> false);
   }
 
   private Optional<ClusterId> waitsAt() {

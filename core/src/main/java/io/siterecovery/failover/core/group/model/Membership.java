@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -145,20 +146,23 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
     return isMember(vm) || at(standby, vm).power() == Power.DOWN;
   }
 
-  public PendingMembers pending() {
+  /**
+   * @param isDead whether a node has that verdict
+   */
+  public PendingMembers pending(Predicate<String> isDead) {
     Map<String, Wait> waits = new TreeMap<>();
     for (Member member : active.members()) {
       if (!isMember(member.name())) {
-        waitOf(member.name()).ifPresent(wait -> waits.put(member.name(), wait));
+        waitOf(member.name(), isDead).ifPresent(wait -> waits.put(member.name(), wait));
       }
     }
     return new PendingMembers(waits);
   }
 
-  private Optional<Wait> waitOf(String vm) {
+  private Optional<Wait> waitOf(String vm, Predicate<String> isDead) {
     Member here = at(active, vm);
     Member there = at(standby, vm);
-    if (wasLastAtLostSite(vm)) {
+    if (wasLastAtLostSite(vm) || wasLastOnDeadNode(there, isDead)) {
       return Optional.empty();
     }
     if (!standby.fences(vm) && runs(there, here)) {
@@ -201,6 +205,18 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
                 active.cluster(),
                 "VM %s joins the group when %s is reachable".formatted(vm, active.cluster()),
                 false));
+  }
+
+  /**
+   * Such a guest can neither be stopped nor end, so the VM would never join. Once the standby site
+   * has fenced it, it is {@linkplain #unverified unverified} like the VM of a lost site.
+   */
+  private boolean wasLastOnDeadNode(Member there, Predicate<String> isDead) {
+    Set<String> nodes = there.guestHosts();
+    return isAtRest()
+        && active.fences(there.name())
+        && !nodes.isEmpty()
+        && nodes.stream().allMatch(isDead);
   }
 
   private Optional<Wait> fault(Site site, String message, String vm) {

@@ -9,12 +9,14 @@ import io.siterecovery.failover.core.group.membership.UnprotectedMembers;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
+import io.siterecovery.failover.core.group.model.PendingMembers;
 import io.siterecovery.failover.core.group.network.IncludedResources;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.model.ProtectionGroupSpec;
+import io.siterecovery.model.UnprotectedVm;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +30,22 @@ public record Sides(GroupObservation observed) {
 
   /** The state of a site in the form that decisions about a Failover use. */
   public Side of(Site site) {
+    return of(site, UnprotectedMembers.of(observed, site, true));
+  }
+
+  /**
+   * The active site as a target. Of the VMs that have not joined, it lacks only those elsewhere.
+   */
+  public Side ofActive(Site site) {
+    PendingMembers pending = observed.restrictions().pending();
+    return of(
+        site,
+        pending.unprotected().stream()
+            .filter(vm -> !pending.runsAt(site.cluster(), vm.name()))
+            .toList());
+  }
+
+  private Side of(Site site, List<UnprotectedVm> unjoined) {
     WaitingVms waiting = PowerPolicy.waiting(observed, site);
 
     Map<String, Duration> timeouts = startTimeouts();
@@ -60,7 +78,7 @@ public record Sides(GroupObservation observed) {
         false,
         site.closedNodes(),
         missingPolicies(site.cluster()),
-        UnprotectedMembers.of(observed, site, true));
+        unjoined);
   }
 
   /** KubeVirt shows a guest as running for minutes after its node has died. */

@@ -39,7 +39,13 @@ record PreflightInput(
       Optional<String> failure,
       Health health) {
     Map<ClusterId, Side> sides = new LinkedHashMap<>();
-    observed.sites().forEach(site -> sides.put(site.cluster(), new Sides(observed).of(site)));
+    for (Site site : observed.sites()) {
+      boolean isRepeated =
+          target.equals(observed.activeSite()) && target.equals(Optional.of(site.cluster()));
+      sides.put(
+          site.cluster(),
+          isRepeated ? new Sides(observed).ofActive(site) : new Sides(observed).of(site));
+    }
     List<MissingPrerequisite> missing = new ArrayList<>();
     target.flatMap(observed::site).map(startResources::missingAt).ifPresent(missing::addAll);
     if (!emergency) {
