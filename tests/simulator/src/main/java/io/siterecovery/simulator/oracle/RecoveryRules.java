@@ -9,6 +9,7 @@ import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Stored;
+import io.siterecovery.simulator.world.UserPod;
 import io.siterecovery.simulator.world.World;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,6 +75,7 @@ final class RecoveryRules {
         || users.hasUnmarked(machine)
         || (users.hasDeletedPvcOf(machine) && lacksPvc(machine))
         || wasLostBeforeSync(machine, site)
+        || world.pods().stream().anyMatch(pod -> wasInTheWay(pod, machine, site, since))
         || world.guests(machine).anyMatch(guest -> isInTheWay(guest, site))
         || machine.claims().stream()
             .anyMatch(pvc -> world.disk(machine, pvc).wasImpairedAt(site, since));
@@ -128,6 +130,13 @@ final class RecoveryRules {
   private boolean wasSyncable(Stored original, String source) {
     long created = world.at(source).createdAt(original);
     return world.unreachedSince(source) - created > TIME_TO_SYNC;
+  }
+
+  /** A user's pod had the VM's disk at the other site, or has held back its copy at this one. */
+  private boolean wasInTheWay(UserPod pod, Machine machine, String site, long since) {
+    return pod.machine().equals(machine)
+        && pod.hasExistedSince(since)
+        && (!pod.site().equals(site) || pvc(machine, pod.claim(), site).isEmpty());
   }
 
   /** A guest at the other site that does not shut down, or that cannot be told to. */

@@ -289,6 +289,13 @@ public final class RescueRules {
     if (time.getAsLong() - since > SOON) {
       found.unless(
           survivorsCutOff(machine, lastStatusMessage(group))
+              // A VM that has not joined is left running. One whose node has died must be
+              // recovered.
+              .or(() ->
+                  truth
+                      .excuses()
+                      .waitsToJoin(group, machine, World.otherThan(target))
+                      .filter(_ -> machineRuns(machine)))
               .or(() ->
                   truth
                       .excuses()

@@ -27,7 +27,7 @@ public final class UserPod {
   private final ObjectKey key;
   private @Nullable Replica device;
   private int boot;
-  private boolean ended;
+  private long endedAt = Long.MAX_VALUE;
 
   public UserPod(
       World world, EventQueue events, RunTrace trace, String site, Machine machine, String claim) {
@@ -61,7 +61,7 @@ public final class UserPod {
       events.after(TICK, this::delete);
       return;
     }
-    ended = true;
+    endedAt = events.micros();
     if (device != null && isAlive() && device.pods.remove(this)) {
       Replica closed = device;
       if (world.guestsOf(closed.resource).noneMatch(g -> !g.off && g.devices.contains(closed))) {
@@ -73,7 +73,7 @@ public final class UserPod {
   }
 
   private void tick() {
-    if (ended) {
+    if (hasEnded()) {
       return;
     }
     if (device == null) {
@@ -116,8 +116,16 @@ public final class UserPod {
     return device != null && device.up && world.hosts().boots(device.node) == boot;
   }
 
+  private boolean hasEnded() {
+    return endedAt <= events.micros();
+  }
+
+  public boolean hasExistedSince(long micros) {
+    return endedAt >= micros;
+  }
+
   public boolean canWrite() {
-    return !ended && device != null && isAlive() && device.canWrite();
+    return !hasEnded() && device != null && isAlive() && device.canWrite();
   }
 
   public String site() {
