@@ -3,8 +3,10 @@ package io.siterecovery.failover.core.group;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.Fixtures.accepted;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.group.model.ExcessMembers;
 import io.siterecovery.failover.core.group.model.GroupEffect;
 import io.siterecovery.failover.core.group.model.GroupEffect.Fence;
@@ -186,9 +188,8 @@ class MembershipTest extends GroupScene {
   }
 
   private Stream<String> unjoinedAtActiveSite() {
-    return new GroupReport(observe())
-        .preflightInput(Optional.of(SOURCE), false).sides().get(SOURCE).unjoined().stream()
-            .map(UnprotectedVm::name);
+    ObservedGroup input = new GroupReport(observe()).preflightInput(Optional.of(SOURCE), false);
+    return requireNonNull(input.sides().get(SOURCE)).unjoined().stream().map(UnprotectedVm::name);
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.siterecovery.failover.core.group.power;
 
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
+import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Remains;
 import io.siterecovery.failover.core.failover.Observation.Side;
@@ -14,6 +16,7 @@ import io.siterecovery.failover.core.group.network.IncludedResources;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.refusal.NodeVerdict;
+import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.UnprotectedVm;
@@ -65,7 +68,7 @@ public record Sides(GroupObservation observed) {
                 new Vm(
                     m.name(),
                     m.vm().isPresent(),
-                    power(m, nodes),
+                    power(site, m, nodes),
                     m.fencingToken(),
                     site.fencedBy(m.name()).filter(_ -> site.fencesAll(m)),
                     waiting.shown(m.name()),
@@ -81,16 +84,35 @@ public record Sides(GroupObservation observed) {
         unjoined);
   }
 
-  /** KubeVirt shows a guest as running for minutes after its node has died. */
-  private static Power power(Member member, NodeVerdicts nodes) {
+  /**
+   * KubeVirt shows a guest as running for minutes after its node has died, and for a moment after
+   * the node has returned. The node's agent starts later than the kubelet that corrects this.
+   */
+  private Power power(Site site, Member member, NodeVerdicts nodes) {
     Power power = member.effectivePower();
-    boolean isOnDownNode =
-        member
-            .instance()
-            .map(VirtualMachineInstanceFact::node)
-            .filter(node -> nodes.of(node).isDown())
-            .isPresent();
-    return power == Power.UP && isOnDownNode ? Power.UNKNOWN : power;
+    String node = member.instance().map(VirtualMachineInstanceFact::node).orElse(null);
+    if (power != Power.UP || node == null) {
+      return power;
+    }
+    boolean mayHaveBooted =
+        nodes.of(node) != NodeVerdict.REPORTING || site.closedNodes().contains(node);
+    return nodes.of(node).isDown() || (mayHaveBooted && hasNoDiskOpen(member, node))
+        ? Power.UNKNOWN
+        : power;
+  }
+
+  /** Whether DRBD's peers see the node, and see it as Secondary for all disks of the VM. */
+  private boolean hasNoDiskOpen(Member member, String node) {
+    List<Peer> seen =
+        observed.replication().of(Set.of(member.name())).volumes().stream()
+            .flatMap(volume -> volume.resource().stream())
+            .flatMap(resource -> observed.replication().reportsOf(resource).stream())
+            .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
+            .filter(report -> report.isConnectedTo(node))
+            .flatMap(report -> report.state().peers().stream())
+            .filter(peer -> peer.name().equals(node))
+            .toList();
+    return !seen.isEmpty() && seen.stream().allMatch(peer -> peer.role().is(Role.SECONDARY));
   }
 
   private static Map<String, NodeVerdict> down(Member member, NodeVerdicts nodes) {
