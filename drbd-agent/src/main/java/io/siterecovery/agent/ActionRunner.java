@@ -66,7 +66,8 @@ final class ActionRunner {
    *
    * @param verifyStart where a verify begins, in bytes
    * @param guard the failed checks for a state
-   * @param wake ends the wait for a connection, when the peer connects or the agent stops
+   * @param wake ends the wait for a connection, when the peer connects, the disk comes into use, or
+   *     the agent stops
    * @param running notified when the first step is done and the action has to wait
    */
   Report run(
@@ -214,7 +215,10 @@ final class ActionRunner {
       }
     }
     if (!connected) {
-      throw new Failure(connect, "was cancelled, because the peer did not connect", false);
+      throw new Failure(
+          connect,
+          "was cancelled, because the peer did not connect in time, or before the disk came into use",
+          false);
     }
   }
 

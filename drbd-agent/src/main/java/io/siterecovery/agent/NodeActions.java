@@ -120,7 +120,9 @@ final class NodeActions {
     Running running = resource.running;
     if (running != null) {
       state
-          .filter(present -> ActionRunner.isConnected(present, running.request()))
+          .filter(present ->
+              ActionRunner.isConnected(present, running.request())
+                  || ActionGuard.mayGetWrites(present))
           .ifPresent(_ -> running.wake().complete(null));
     } else if (state.isEmpty()) {
       resources.remove(name);

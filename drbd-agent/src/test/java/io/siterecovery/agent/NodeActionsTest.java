@@ -138,6 +138,16 @@ class NodeActionsTest {
   }
 
   @Test
+  void disarms_a_discard_when_the_disk_comes_into_use() throws IOException {
+    start(new Timeouts(LONG, LONG, Duration.ofDays(1)));
+    send(request("a", DISCARD_DIVERGED_DATA, "r0"));
+    result("a", RUNNING);
+    loop.execute(() -> actions.observed("r0", published(Role.PRIMARY)));
+    assertThat(result("a", FAILED).message()).contains("came into use");
+    assertThat(commands()).containsExactly("disconnect r0 1", ARM, "disconnect r0 1");
+  }
+
+  @Test
   void disarms_a_discard_when_the_agent_stops() throws IOException {
     send(request("a", DISCARD_DIVERGED_DATA, "r0"));
     result("a", RUNNING);
@@ -229,22 +239,25 @@ class NodeActionsTest {
     assertThat(verifyStarts).containsExactly(sector * 512);
   }
 
+  private Optional<DrbdResourceState> published(Role role) {
+    return Optional.of(
+        new DrbdResourceState(
+            "n1",
+            "r0",
+            "i1",
+            1,
+            Instant.EPOCH,
+            Word.of(role),
+            List.of(),
+            null,
+            null,
+            null,
+            List.of(),
+            publishedPeers));
+  }
+
   private void start(Timeouts timeouts) {
-    Optional<DrbdResourceState> published =
-        Optional.of(
-            new DrbdResourceState(
-                "n1",
-                "r0",
-                "i1",
-                1,
-                Instant.EPOCH,
-                Word.of(Role.SECONDARY),
-                List.of(),
-                null,
-                null,
-                null,
-                List.of(),
-                publishedPeers));
+    Optional<DrbdResourceState> published = published(Role.SECONDARY);
     actions =
         new NodeActions(
             "n1",

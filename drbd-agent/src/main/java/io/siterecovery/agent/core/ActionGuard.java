@@ -305,12 +305,10 @@ public final class ActionGuard {
   private void discard(DrbdResourceState state, Peer peer) {
     requireRole(Check.IS_SECONDARY, state, Role.SECONDARY);
     requireClosed(state);
-    // A VM on another node reads and writes an UpToDate disk that its node is connected to.
-    boolean upToDate = state.volumes().stream().anyMatch(volume -> volume.disk().is(UP_TO_DATE));
     requireNoConnection(
         Check.NOT_SERVING,
         state,
-        other -> upToDate && mayBePrimary(other),
+        other -> serves(state, other),
         "%s is connected and may be using this disk");
     // The flag applies to all volumes, so the approval must cover each of them.
     List<Generation> own =
@@ -327,6 +325,22 @@ public final class ActionGuard {
         Generation.haveDiverged(own, ofVolumes(expected.peer(), expected.peerVolumes())),
         "the generation UUIDs of this node and %s do not show a split brain"
             .formatted(peer.name()));
+  }
+
+  /**
+   * Whether a discard that waits for its peer has to be cancelled. Its approval covers the data
+   * that the disk had, but DRBD would also discard what a VM writes from now on, as after a
+   * failover to this site.
+   */
+  public static boolean mayGetWrites(DrbdResourceState state) {
+    return !state.role().is(Role.SECONDARY)
+        || state.peers().stream().anyMatch(peer -> mayBeConnected(peer) && serves(state, peer));
+  }
+
+  /** A VM on another node reads and writes an UpToDate disk that its node is connected to. */
+  private static boolean serves(DrbdResourceState state, Peer peer) {
+    return mayBePrimary(peer)
+        && state.volumes().stream().anyMatch(volume -> volume.disk().is(UP_TO_DATE));
   }
 
   private static List<Generation> ofVolumes(

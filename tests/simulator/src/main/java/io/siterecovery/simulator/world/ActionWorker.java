@@ -227,12 +227,8 @@ public final class ActionWorker {
   private void regainQuorum(DrbdActionRequest request, Replica replica) {
     DrbdCommands drbd = replica.resource.commands();
     if (drbd.forcePrimary(replica)) {
-      secondHalf(() ->
-          retry(
-              request,
-              () -> drbd.secondary(replica),
-              events.micros() + DEMOTION_TIMEOUT,
-              () -> {}));
+      secondHalf(
+          () -> retry(request, () -> drbd.secondary(replica), after(DEMOTION_TIMEOUT), () -> {}));
     } else {
       finish(request, false);
     }
@@ -243,15 +239,31 @@ public final class ActionWorker {
     drbd.disconnect(replica, peer);
     if (drbd.connect(replica, peer, true)) {
       report(request, ActionOutcome.RUNNING, "waiting for the peer to connect");
+      BooleanSupplier isLate = after(CONNECTION_TIMEOUT);
       secondHalf(() ->
           retry(
               request,
               replica.to(peer)::connected,
-              events.micros() + CONNECTION_TIMEOUT,
+              () -> isLate.getAsBoolean() || replica.to(peer).discards.isEmpty(),
               () -> drbd.disconnect(replica, peer)));
     } else {
       finish(request, false);
     }
+  }
+
+  /** Cancels a discard that still waits for its peer, if its disk has come into use. */
+  void observed(DrbdResourceState state) {
+    if (busy.contains(state.resource()) && ActionGuard.mayGetWrites(state)) {
+      replica(state.resource()).stream()
+          .flatMap(replica -> replica.links.stream())
+          .filter(link -> link.discards.isPresent())
+          .forEach(link -> link.owner.resource.commands().disconnect(link.owner, link.peer));
+    }
+  }
+
+  private BooleanSupplier after(long micros) {
+    long deadline = events.micros() + micros;
+    return () -> events.micros() > deadline;
   }
 
   private void secondHalf(Runnable commands) {
@@ -273,15 +285,15 @@ public final class ActionWorker {
   }
 
   private void retry(
-      DrbdActionRequest request, BooleanSupplier done, long deadline, Runnable giveUp) {
+      DrbdActionRequest request, BooleanSupplier done, BooleanSupplier isOver, Runnable giveUp) {
     if (done.getAsBoolean()) {
       finish(request, true);
-    } else if (events.micros() > deadline) {
+    } else if (isOver.getAsBoolean()) {
       giveUp.run();
       finish(request, false);
     } else {
       report(request, ActionOutcome.RUNNING, "waiting");
-      later(POLL, () -> retry(request, done, deadline, giveUp));
+      later(POLL, () -> retry(request, done, isOver, giveUp));
     }
   }
 

@@ -228,6 +228,7 @@ public final class Agent {
     DrbdResourceState state =
         ReplicaReport.of(replica, incarnation(), now(), quorumWithoutPeer(replica))
             .withLastAction(actions.lastAction(resource.name()));
+    actions.observed(state);
     DrbdResourceState before = reported.put(resource.name(), state);
     if (before != null && ReplicaReport.same(before, state)) {
       return;
