@@ -10,6 +10,7 @@ import io.siterecovery.failover.core.failover.FailoverState.RemovingTaints;
 import io.siterecovery.failover.core.failover.FailoverState.RollingBack;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.failover.FailoverState.StoppingVms;
+import io.siterecovery.failover.core.failover.Observation.Power;
 import java.util.List;
 
 /** The next state. A transition is stored and has no effects; an unchanged state may have some. */
@@ -30,9 +31,10 @@ public record Decision(FailoverState next, List<Effect> effects) {
           // An emergency failover depends on which agents of the source are still
           // reporting.
           case StoppingVms s -> s.accepted().isEmergency();
-          case RollingBack s -> s.accepted().isEmergency();
-          // A report of a lost quorum may count only after the next heartbeat.
-          case StartingVms s -> s.accepted().mayPromote();
+          case RollingBack s ->
+              s.accepted().isEmergency() || observed.source().anyIs(Power.UNKNOWN);
+          // A report of a lost quorum or an open disk may count only after the next heartbeat.
+          case StartingVms s -> s.accepted().mayPromote() || observed.target().anyIs(Power.UNKNOWN);
           case Pending _, Closing _, RemovingTaints _, Finished _ -> false;
         };
     return readsAgents

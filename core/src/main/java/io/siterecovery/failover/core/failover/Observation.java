@@ -352,7 +352,7 @@ public record Observation(
     UP,
     DOWN,
     BETWEEN,
-    /** Its VMI shows that it runs, but on a node that is down. */
+    /** Its VMI shows that it runs, but DRBD does not confirm that. */
     UNKNOWN
   }
 

@@ -3,6 +3,7 @@ package io.siterecovery.failover.core.group;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.peer;
 import static io.siterecovery.failover.core.Fixtures.replication;
+import static io.siterecovery.failover.core.Fixtures.role;
 import static io.siterecovery.failover.core.Fixtures.silent;
 import static io.siterecovery.failover.core.Fixtures.sourceReport;
 import static io.siterecovery.failover.core.Fixtures.targetReport;
@@ -34,6 +35,22 @@ class RebootedHostTest extends GroupScene {
     assertThat(powerIfPeerSees(Role.SECONDARY)).isEqualTo(Power.UNKNOWN);
   }
 
+  @Test
+  void nor_if_no_peer_sees_the_node() {
+    replication = replication(silent(with(sourceReport(), state -> role(state, Role.PRIMARY))));
+
+    assertThat(power()).isEqualTo(Power.UNKNOWN);
+  }
+
+  @Test
+  void an_agent_that_is_back_confirms_the_guest_only_if_it_has_a_disk_open() {
+    replication = replication(sourceReport());
+    assertThat(power()).isEqualTo(Power.UNKNOWN);
+
+    replication = replication(with(sourceReport(), state -> role(state, Role.PRIMARY)));
+    assertThat(power()).isEqualTo(Power.UP);
+  }
+
   private Power powerIfPeerSees(Role role) {
     replication =
         replication(
@@ -41,6 +58,10 @@ class RebootedHostTest extends GroupScene {
             with(
                 targetReport(),
                 state -> peer(state, node -> peer(node, ConnectionState.CONNECTED, role, 0L))));
+    return power();
+  }
+
+  private Power power() {
     GroupObservation observed = observe();
     return new Sides(observed).of(observed.site(SOURCE).orElseThrow()).vms().getFirst().power();
   }

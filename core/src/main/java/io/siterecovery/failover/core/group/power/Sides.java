@@ -1,8 +1,6 @@
 package io.siterecovery.failover.core.group.power;
 
-import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
-import io.siterecovery.events.drbd.DrbdResourceState.Peer;
-import io.siterecovery.events.drbd.Role;
+import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.Observation.Remains;
 import io.siterecovery.failover.core.failover.Observation.Side;
@@ -18,6 +16,8 @@ import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.refusal.NodeVerdict;
 import io.siterecovery.failover.core.replication.Freshness;
 import io.siterecovery.failover.core.replication.NodeVerdicts;
+import io.siterecovery.failover.core.replication.OpenDisks;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.model.ProtectionGroupSpec;
 import io.siterecovery.model.UnprotectedVm;
 import java.time.Duration;
@@ -30,6 +30,8 @@ import java.util.stream.Collectors;
 
 /** Reduces the observation of a group to what FailoverPolicy waits for at each site. */
 public record Sides(GroupObservation observed) {
+
+  private static final String UNCONFIRMED = "Running, but no node agent sees its disks open";
 
   /** The state of a site in the form that decisions about a Failover use. */
   public Side of(Site site) {
@@ -60,22 +62,29 @@ public record Sides(GroupObservation observed) {
             .orElse(Set.of());
     IdleVms resting = new IdleVms(observed);
     NodeVerdicts nodes = observed.replication().verdicts(observed.now());
+    Indexed<GroupVolume> disks = Indexed.by(GroupVolume::vm, observed.replication().volumes());
     return new Side(
         site.known(),
         site.members().stream()
             .filter(m -> !left.contains(m.name()))
-            .map(m ->
-                new Vm(
-                    m.name(),
-                    m.vm().isPresent(),
-                    power(site, m, nodes),
-                    m.fencingToken(),
-                    site.fencedBy(m.name()).filter(_ -> site.fencesAll(m)),
-                    waiting.shown(m.name()),
-                    Optional.ofNullable(timeouts.get(m.name())),
-                    new Remains(m.hosts(), m.halted(), m.problem(), down(m, nodes)),
-                    resting.isIntentionallyStopped(site, m),
-                    m.disks().stream().filter(d -> d.pvc().isEmpty()).map(d -> d.claim()).toList()))
+            .map(m -> {
+              boolean isUnconfirmed = isUnconfirmed(m, disks.with(m.name()));
+              return new Vm(
+                  m.name(),
+                  m.vm().isPresent(),
+                  isUnconfirmed ? Power.UNKNOWN : m.effectivePower(),
+                  m.fencingToken(),
+                  site.fencedBy(m.name()).filter(_ -> site.fencesAll(m)),
+                  waiting.shown(m.name()),
+                  Optional.ofNullable(timeouts.get(m.name())),
+                  new Remains(
+                      m.hosts(),
+                      m.halted(),
+                      isUnconfirmed ? UNCONFIRMED : m.problem(),
+                      down(m, nodes)),
+                  resting.isIntentionallyStopped(site, m),
+                  m.disks().stream().filter(d -> d.pvc().isEmpty()).map(d -> d.claim()).toList());
+            })
             .toList(),
         desiredPower(site),
         false,
@@ -84,35 +93,12 @@ public record Sides(GroupObservation observed) {
         unjoined);
   }
 
-  /**
-   * KubeVirt shows a guest as running for minutes after its node has died, and for a moment after
-   * the node has returned. The node's agent starts later than the kubelet that corrects this.
-   */
-  private Power power(Site site, Member member, NodeVerdicts nodes) {
-    Power power = member.effectivePower();
-    String node = member.instance().map(VirtualMachineInstanceFact::node).orElse(null);
-    if (power != Power.UP || node == null) {
-      return power;
-    }
-    boolean mayHaveBooted =
-        nodes.of(node) != NodeVerdict.REPORTING || site.closedNodes().contains(node);
-    return nodes.of(node).isDown() || (mayHaveBooted && hasNoDiskOpen(member, node))
-        ? Power.UNKNOWN
-        : power;
-  }
-
-  /** Whether DRBD's peers see the node, and see it as Secondary for all disks of the VM. */
-  private boolean hasNoDiskOpen(Member member, String node) {
-    List<Peer> seen =
-        observed.replication().of(Set.of(member.name())).volumes().stream()
-            .flatMap(volume -> volume.resource().stream())
-            .flatMap(resource -> observed.replication().reportsOf(resource).stream())
-            .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT))
-            .filter(report -> report.isConnectedTo(node))
-            .flatMap(report -> report.state().peers().stream())
-            .filter(peer -> peer.name().equals(node))
-            .toList();
-    return !seen.isEmpty() && seen.stream().allMatch(peer -> peer.role().is(Role.SECONDARY));
+  private boolean isUnconfirmed(Member member, List<GroupVolume> disks) {
+    return member.effectivePower() == Power.UP
+        && !new OpenDisks(
+                observed.replication(),
+                report -> report.isCurrentAt(observed.now(), Freshness.PROOF))
+            .confirm(disks, member.guestHosts());
   }
 
   private static Map<String, NodeVerdict> down(Member member, NodeVerdicts nodes) {

@@ -3,7 +3,6 @@ package io.siterecovery.failover.core.group.status;
 import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
-import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -17,6 +16,7 @@ import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.replication.Freshness;
+import io.siterecovery.failover.core.replication.OpenDisks;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.model.Availability;
@@ -72,7 +72,9 @@ final class VmAvailability {
     if (isBlocked(home, member) || hasOverrun(home, member)) {
       return Availability.CANNOT_WRITE;
     }
-    return resources(vm).allMatch(resource -> isReported(home, member, resource))
+    // The other site sees that the disks are open, but not whether they take writes.
+    return new OpenDisks(observed.replication(), report -> isCurrent(home.cluster(), report))
+            .confirm(volumes.with(vm), member.guestHosts())
         ? Availability.RUNNING
         : Availability.UNKNOWN;
   }
@@ -178,17 +180,6 @@ final class VmAvailability {
     return hasData ? Optional.empty() : Optional.of("reaches no up-to-date replica");
   }
 
-  /** A node without an agent is vouched for by a peer that sees it as Primary. */
-  private boolean isReported(Site home, Member member, String resource) {
-    Set<String> hosts = member.guestHosts();
-    return current(home.cluster(), resource)
-        .anyMatch(report ->
-            hosts.contains(report.node())
-                || report.isInUse()
-                || report.state().peers().stream()
-                    .anyMatch(peer -> hosts.contains(peer.name()) && peer.role().is(Role.PRIMARY)));
-  }
-
   private boolean isStoppedOnPurpose(Site home, Member member) {
     IdleVms idle = new IdleVms(observed);
     if (observed.notRecoveredAt(home.cluster()).contains(member.name())) {
@@ -217,7 +208,11 @@ final class VmAvailability {
   }
 
   private Stream<NodeReport> current(ClusterId site, String resource) {
-    return observed.replication().reportsOf(resource, site).stream()
-        .filter(report -> report.isCurrentAt(observed.now(), Freshness.REPORT));
+    return observed.replication().reportsOf(resource).stream()
+        .filter(report -> isCurrent(site, report));
+  }
+
+  private boolean isCurrent(ClusterId site, NodeReport report) {
+    return report.cluster().equals(site) && report.isCurrentAt(observed.now(), Freshness.REPORT);
   }
 }
