@@ -110,7 +110,13 @@ final class BootRules {
             .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
             .filter(vm -> !WriteRules.halted(vm))
             .isPresent()
-        && (lacksDisk || world.kubeVirt(site).guest(machine).filter(Guest::isOff).isPresent());
+        && (lacksDisk
+            || world.kubeVirt(site).guest(machine).filter(this::isOnDeadNode).isPresent());
+  }
+
+  /** The scheduler also binds a VM to a node that is off, for as long as its Node is Ready. */
+  private boolean isOnDeadNode(Guest guest) {
+    return guest.isOff() || !world.hosts().isOn(guest.node());
   }
 
   private void stopped(Group group, Change change) {

@@ -17,12 +17,13 @@ record MatchingDisks(Machine vm, List<Copy> disks) {
 
   /**
    * @param lacksSince when the first missing write was acknowledged
-   * @param hasUntil when the last write that it has was acknowledged
+   * @param hasUntil when the last of the source's writes that it has was acknowledged. The target's
+   *     own writes in a split brain cannot depend on any that it lacks
    */
   record Copy(String name, long lacksSince, long hasUntil) {
 
     static Copy of(DrbdResource disk, String from, String to) {
-      long last = disk.headAt(to);
+      long last = disk.lastShared();
       return new Copy(
           disk.name(), disk.missingAt(to, from).since(), last == 0 ? 0 : disk.writtenAt(last));
     }

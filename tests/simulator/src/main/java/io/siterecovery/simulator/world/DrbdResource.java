@@ -183,6 +183,11 @@ public final class DrbdResource {
     return disksAt(site).mapToLong(r -> r.content).max().orElse(0);
   }
 
+  /** The last write that both sites have. */
+  public long lastShared() {
+    return writes.lastShared(headAt(World.EAST), headAt(World.WEST));
+  }
+
   private Stream<Replica> disksAt(String site) {
     return replicas.stream().filter(r -> r.site.equals(site) && !r.diskless);
   }

@@ -46,18 +46,26 @@ public final class WriteLog {
   Missing missing(long head, long content) {
     long count = 0;
     long since = Long.MAX_VALUE;
-    long wanted = head;
-    long present = content;
-    while (wanted != present) {
-      if (wanted > present) {
-        count++;
-        since = entry(wanted).micros();
-        wanted = entry(wanted).parent();
-      } else {
-        present = entry(present).parent();
-      }
+    long shared = lastShared(head, content);
+    for (long write = head; write != shared; write = entry(write).parent()) {
+      count++;
+      since = entry(write).micros();
     }
     return new Missing(count * BLOCK_BYTES, since);
+  }
+
+  /** The last write that two disks both have; 0 if there is none. */
+  long lastShared(long one, long other) {
+    long first = one;
+    long second = other;
+    while (first != second) {
+      if (first > second) {
+        first = entry(first).parent();
+      } else {
+        second = entry(second).parent();
+      }
+    }
+    return first;
   }
 
   private Entry entry(long number) {
