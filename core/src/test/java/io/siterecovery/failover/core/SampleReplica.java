@@ -79,6 +79,7 @@ public final class SampleReplica {
   public String incarnation = "run-1";
   public AgentActions actions = AgentActions.ENABLED;
   public Instant reportedAt = NOW;
+  public Instant stateSince = NOW;
   public Instant heardAt = NOW;
   private @Nullable DrbdActionResult lastAction;
 
@@ -121,6 +122,7 @@ public final class SampleReplica {
         new Heartbeat.Received(incarnation, heardAt, true),
         200,
         reportedAt,
+        stateSince,
         actions);
   }
 

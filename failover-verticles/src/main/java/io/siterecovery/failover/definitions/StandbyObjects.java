@@ -80,7 +80,7 @@ record StandbyObjects(
   }
 
   private AddedDisks addedDisks() {
-    return new AddedDisks(observed.sites(), view::drbd);
+    return new AddedDisks(observed.sites(), view.agents()::drbd);
   }
 
   private Site activeSite() {

@@ -102,7 +102,7 @@ public final class StoragePools implements Capability {
       return Set.of();
     }
     return services.views().sites().stream()
-        .flatMap(site -> services.view().drbdOf(site.name()).stream())
+        .flatMap(site -> services.view().agents().drbdOf(site.name()).stream())
         // A disk that has failed in a full pool is Diskless, but no client.
         .filter(report ->
             report.state().volumes().stream()

@@ -54,7 +54,7 @@ public final class PausedWrites implements Capability {
 
   @Override
   public void enqueue(GroupId group) {
-    if (services.view().hasPausedWrites() && !services.tenant().usesDrbdOperator()) {
+    if (services.view().agents().hasPausedWrites() && !services.tenant().usesDrbdOperator()) {
       queue.enqueueAfter(group, DEBOUNCE);
     }
   }

@@ -79,12 +79,12 @@ final class LinstorDisks implements TestDisks {
 
   /** The agent on the Primary must be reporting, because it confirms that writes have resumed. */
   private Optional<String> unreportedPrimary(String resource, Instant now) {
-    if (view.drbd(resource).isEmpty()) {
+    if (view.agents().drbd(resource).isEmpty()) {
       return Optional.of("no node agent reports " + resource);
     }
     Set<String> reporting =
         views.reportingAgents(now).stream().map(ReportingAgent::node).collect(Collectors.toSet());
-    return view.drbd(resource).stream()
+    return view.agents().drbd(resource).stream()
         .filter(reported -> reported.state().role().is(Role.PRIMARY))
         .filter(reported -> views.known(new ClusterId(reported.cluster())))
         .map(reported -> reported.state().node())

@@ -49,7 +49,7 @@ final class WriteWatch {
     boolean current = true;
     for (String resource : resources) {
       boolean reported = false;
-      for (RoutedDrbdState report : view.drbd(resource)) {
+      for (RoutedDrbdState report : view.agents().drbd(resource)) {
         DrbdResourceState state = report.state();
         String node = report.cluster() + "/" + state.node();
         boolean held = state.suspended().contains(SUSPENDED_BY_USER);
@@ -77,7 +77,8 @@ final class WriteWatch {
 
   /** Whether the agent's state is current, as confirmed by a later heartbeat. */
   private boolean isCurrent(RoutedDrbdState report, Instant since) {
-    return view.heartbeat(report.cluster(), report.state().node())
+    return view.agents()
+        .heartbeat(report.cluster(), report.state().node())
         .filter(heartbeat ->
             heartbeat.complete()
                 && heartbeat.appendedAt().isAfter(since.plus(ViewLag.CLOCK_TOLERANCE)))

@@ -190,7 +190,7 @@ final class MemberDisks {
         : discs.stream()
             .filter(claim ->
                 ReplicaPlacement.isLocal(
-                    of(cluster, namespace, claim, List.of()), sites, view::drbd))
+                    of(cluster, namespace, claim, List.of()), sites, view.agents()::drbd))
             .collect(Collectors.toSet());
   }
 

@@ -70,7 +70,7 @@ final class Replications {
         volumes.stream()
             .flatMap(v -> v.resource().stream())
             .distinct()
-            .flatMap(r -> withoutRetired(view.drbd(r).stream().map(this::report).toList()))
+            .flatMap(r -> withoutRetired(view.agents().drbd(r).stream().map(this::report).toList()))
             .toList();
     List<NodeReport> all = new ArrayList<>(reports);
     sites.stream()
@@ -100,7 +100,7 @@ final class Replications {
     return inDoubt.isEmpty()
         ? List.of()
         : sites.stream()
-            .flatMap(site -> view.drbdOf(site.cluster().name()).stream())
+            .flatMap(site -> view.agents().drbdOf(site.cluster().name()).stream())
             .filter(routed ->
                 routed.state().peers().stream()
                     .anyMatch(peer ->
@@ -151,7 +151,7 @@ final class Replications {
       Site active, List<Site> sites, Optional<ObservedOwnership> ownership) {
     Set<String> left =
         ownership.map(o -> o.ownership().notRecoveredAt(active.cluster())).orElse(Set.of());
-    AddedDisks added = new AddedDisks(sites, view::drbd);
+    AddedDisks added = new AddedDisks(sites, view.agents()::drbd);
     List<GroupVolume> omitted = new ArrayList<>();
     for (Site site : sites) {
       boolean isActive = site.cluster().equals(active.cluster());
@@ -265,7 +265,7 @@ final class Replications {
       return Optional.empty();
     }
     return Optional.of(
-        view.heartbeats(cluster.name()).stream()
+        view.agents().heartbeats(cluster.name()).stream()
             .flatMap(all -> all.beats().entrySet().stream())
             .map(heartbeat ->
                 new Host(cluster, heartbeat.getKey(), toHeartbeat(heartbeat.getValue())))
@@ -273,9 +273,11 @@ final class Replications {
   }
 
   private Heartbeat heartbeat(String cluster, String node) {
-    return view.heartbeat(cluster, node)
-        .map(last -> toHeartbeat(last).withClockBehind(view.clockBehind(cluster, node)))
-        .<Heartbeat>map(last -> last.withReloadingSince(view.reloadingSince(cluster, node)))
+    return view.agents()
+        .heartbeat(cluster, node)
+        .map(last -> toHeartbeat(last).withClockBehind(view.agents().clockBehind(cluster, node)))
+        .<Heartbeat>map(
+            last -> last.withReloadingSince(view.agents().reloadingSince(cluster, node)))
         .orElse(new Heartbeat.Missing());
   }
 
@@ -298,7 +300,7 @@ final class Replications {
 
   private boolean exists(String cluster, String node) {
     return view.list(cluster, ResourceKind.NODE, "").containsKey(node)
-        || view.heartbeat(cluster, node).isPresent();
+        || view.agents().heartbeat(cluster, node).isPresent();
   }
 
   /** The active site, or the other one if no volume of the active site is known any more. */
@@ -328,7 +330,7 @@ final class Replications {
   }
 
   private Stream<GroupVolume> volumesOn(Site site, List<Site> sites) {
-    AddedDisks added = new AddedDisks(sites, view::drbd);
+    AddedDisks added = new AddedDisks(sites, view.agents()::drbd);
     return site.members().stream()
         .flatMap(m ->
             m.disks().stream()
@@ -381,8 +383,9 @@ final class Replications {
         node,
         routed.state(),
         heartbeat(routed.cluster(), node),
-        view.acknowledgedOffset(routed.cluster(), node),
+        view.agents().acknowledgedOffset(routed.cluster(), node),
         routed.appendedAt(),
+        view.agents().stateSince(routed),
         actions(routed.cluster(), node));
   }
 
@@ -390,7 +393,8 @@ final class Replications {
     if (!agentsRunActions) {
       return AgentActions.MANUAL;
     }
-    return view.heartbeat(cluster, node)
+    return view.agents()
+        .heartbeat(cluster, node)
         .map(RoutedBeat::actions)
         .flatMap(Word::known)
         .map(support ->

@@ -105,7 +105,7 @@ public final class SiteLiveness {
   private Stream<ValidReport> reporting(Instant now) {
     return sites.stream()
         .flatMap(site ->
-            view.heartbeats(site.name()).stream()
+            view.agents().heartbeats(site.name()).stream()
                 .flatMap(b -> b.beats().entrySet().stream())
                 .filter(b -> b.getValue().complete())
                 .map(b -> reporting(site, b.getKey(), b.getValue())))
@@ -166,7 +166,7 @@ public final class SiteLiveness {
 
   private Modules modules(ClusterId site, Instant now) {
     Map<String, RoutedBeat> agents =
-        view.heartbeats(site.name()).map(RoutedBeats::beats).orElse(Map.of());
+        view.agents().heartbeats(site.name()).map(RoutedBeats::beats).orElse(Map.of());
     Set<String> missing = inState(agents, AgentBeat.NO_KERNEL_MODULE, now);
     Set<String> old = inState(agents, AgentBeat.OLD_KERNEL_MODULE, now);
     return new Modules(
@@ -193,7 +193,8 @@ public final class SiteLiveness {
   }
 
   private Optional<Instant> lastHeartbeat(ClusterId site) {
-    return view.heartbeats(site.name())
+    return view.agents()
+        .heartbeats(site.name())
         .map(RoutedBeats::beats)
         .flatMap(heartbeats ->
             heartbeats.values().stream().map(RoutedBeat::appendedAt).max(Instant::compareTo));
@@ -219,13 +220,14 @@ public final class SiteLiveness {
 
   private Optional<Instant> lastReport(ClusterId site, Set<Run> runs) {
     return runs.stream()
-        .flatMap(run -> view.heartbeat(site.name(), run.node()).stream())
+        .flatMap(run -> view.agents().heartbeat(site.name(), run.node()).stream())
         .map(RoutedBeat::appendedAt)
         .max(Instant::compareTo);
   }
 
   private boolean counts(ClusterId site, Run run, Instant now) {
-    return view.heartbeat(site.name(), run.node())
+    return view.agents()
+        .heartbeat(site.name(), run.node())
         .map(Replications::toHeartbeat)
         .filter(heartbeat -> Freshness.PROOF.isCurrent(heartbeat, run.incarnation(), now))
         .isPresent();
@@ -245,14 +247,15 @@ public final class SiteLiveness {
   }
 
   private Map<Run, LinkReport> summed(ClusterId site, ClusterId other) {
-    Set<String> nodes = view.nodes(site.name());
-    Set<String> others = view.nodes(other.name());
+    Set<String> nodes = view.agents().nodes(site.name());
+    Set<String> others = view.agents().nodes(other.name());
     Map<Run, LinkReport> byRun = new HashMap<>();
-    for (RoutedDrbdState report : view.drbdOf(other.name())) {
+    for (RoutedDrbdState report : view.agents().drbdOf(other.name())) {
       for (Peer peer : report.state().peers()) {
         if (nodes.isEmpty() ? mayBeOfSite(peer, others) : nodes.contains(peer.name())) {
           LinkReport reported =
-              view.cutSince(report, peer)
+              view.agents()
+                  .cutSince(report, peer)
                   .map(since -> new LinkReport(false, false, Optional.of(since)))
                   .orElseGet(
                       () -> new LinkReport(true, peer.role().is(Role.PRIMARY), Optional.empty()));

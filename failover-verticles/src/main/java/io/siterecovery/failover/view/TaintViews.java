@@ -94,7 +94,8 @@ final class TaintViews {
     return Taints.observed(
         blocking,
         TaintSafety.isCauseGone(
-            blocking, view.drbdOf(site.name()).stream().map(RoutedDrbdState::state).toList()));
+            blocking,
+            view.agents().drbdOf(site.name()).stream().map(RoutedDrbdState::state).toList()));
   }
 
   private static Set<String> running(Site site) {

@@ -85,7 +85,7 @@ public record UnusedDisks(TenantView view, List<String> sites) {
 
   /** The role of a consistency group says nothing about one of its volumes. */
   private boolean isOpen(VolumeHandle data) {
-    return view.drbd(data.resource()).stream()
+    return view.agents().drbd(data.resource()).stream()
         .anyMatch(report ->
             report.state().volumes().size() < 2 && report.state().role().is(Role.PRIMARY));
   }

@@ -61,8 +61,8 @@ class OtherClocksTest {
   void clocks_that_agree_change_no_time() {
     start();
     run(5, () -> {});
-    assertThat(view.heartbeat("west", "a")).contains(topic.getLast().heartbeat());
-    assertThat(view.clockBehind("west", "a")).isZero();
+    assertThat(view.agents().heartbeat("west", "a")).contains(topic.getLast().heartbeat());
+    assertThat(view.agents().clockBehind("west", "a")).isZero();
   }
 
   /** A heartbeat that is read 10 s late looks new if Kafka's clock is 10 s ahead. */
@@ -111,7 +111,7 @@ class OtherClocksTest {
     view.lag().tick(earlier);
     assertThat(
             Freshness.PROOF.isAlive(
-                view.heartbeat("west", "a").orElseThrow().appendedAt(), earlier))
+                view.agents().heartbeat("west", "a").orElseThrow().appendedAt(), earlier))
         .isFalse();
   }
 
@@ -122,7 +122,8 @@ class OtherClocksTest {
     nodeAhead = Duration.ofSeconds(node);
     start();
     run(5, () -> {});
-    assertThat(view.clockBehind("west", "a")).isCloseTo(nodeAhead.negated(), Duration.ofSeconds(1));
+    assertThat(view.agents().clockBehind("west", "a"))
+        .isCloseTo(nodeAhead.negated(), Duration.ofSeconds(1));
   }
 
   private void start() {
@@ -188,7 +189,8 @@ class OtherClocksTest {
   }
 
   private boolean counts() {
-    return view.heartbeat("west", "a")
+    return view.agents()
+        .heartbeat("west", "a")
         .filter(last -> Freshness.PROOF.isAlive(last.appendedAt(), time.instant()))
         .isPresent();
   }

@@ -205,7 +205,7 @@ class CopyOriginsTest {
     view.applyHeartbeats(new RoutedBeats("east", "east-2", Map.of()));
     view.applyHeartbeats(heartbeats("east-2", 3));
 
-    assertThat(view.acknowledgedOffset("east", "node1")).isEqualTo(3);
+    assertThat(view.agents().acknowledgedOffset("east", "node1")).isEqualTo(3);
   }
 
   private static RoutedBeats heartbeats(String siteId, long offset) {

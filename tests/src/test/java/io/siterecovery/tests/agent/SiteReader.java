@@ -57,7 +57,7 @@ final class SiteReader implements AutoCloseable {
   /** The report of a node on a resource, if there is one and it counts now. */
   Optional<DrbdResourceState> counting(String node, String resource) {
     read();
-    return view.drbd(resource).stream()
+    return view.agents().drbd(resource).stream()
         .filter(routed -> routed.state().node().equals(node))
         .map(this::report)
         .filter(report -> report.isCurrentAt(Instant.now(), Freshness.PROOF))
@@ -77,12 +77,13 @@ final class SiteReader implements AutoCloseable {
         siteId,
         node,
         routed.state(),
-        view.heartbeat(CLUSTER, node)
+        view.agents()
+            .heartbeat(CLUSTER, node)
             .<Heartbeat>map(heartbeat ->
                 new Heartbeat.Received(
                     heartbeat.incarnation(), heartbeat.appendedAt(), heartbeat.complete()))
             .orElse(new Heartbeat.Missing()),
-        view.acknowledgedOffset(CLUSTER, node));
+        view.agents().acknowledgedOffset(CLUSTER, node));
   }
 
   private void read() {

@@ -141,6 +141,7 @@ record AssumedSiteLoss(Replication present, Set<String> lost, Instant now) {
         heartbeat,
         report.acknowledgedOffset(),
         report.reportedAt(),
+        report.stateSince(),
         AgentActions.MANUAL);
   }
 }

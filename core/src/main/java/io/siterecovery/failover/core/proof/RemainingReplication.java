@@ -108,6 +108,7 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
         report.heartbeat(),
         report.acknowledgedOffset(),
         report.reportedAt(),
+        report.stateSince(),
         AgentActions.MANUAL);
   }
 }

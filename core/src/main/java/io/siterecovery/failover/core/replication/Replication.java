@@ -118,6 +118,7 @@ public record Replication(
    * @param acknowledgedOffset the highest offset of {@code site-<id>.drbd} that was acknowledged to
    *     the node's agent before it sent this report
    * @param reportedAt when Kafka appended the report
+   * @param stateSince the same for the first report that differs from it only in its counters
    */
   public record NodeReport(
       ClusterId cluster,
@@ -127,6 +128,7 @@ public record Replication(
       Heartbeat heartbeat,
       long acknowledgedOffset,
       Instant reportedAt,
+      Instant stateSince,
       AgentActions actions) {
 
     public NodeReport(
@@ -143,6 +145,7 @@ public record Replication(
           state,
           heartbeat,
           acknowledgedOffset,
+          state.observedAt(),
           state.observedAt(),
           AgentActions.MANUAL);
     }

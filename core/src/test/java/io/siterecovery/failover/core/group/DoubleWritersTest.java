@@ -117,6 +117,16 @@ class DoubleWritersTest extends GroupScene {
   }
 
   @Test
+  void the_reports_of_a_busy_disk_do_not_delay_the_finding() {
+    first.stateSince = NOW.minusSeconds(2);
+    second.stateSince = NOW.minusSeconds(2);
+    first.heardAt = NOW.minusSeconds(1);
+    second.heardAt = NOW.minusSeconds(1);
+
+    assertThat(advice()).startsWith("Stop vm");
+  }
+
+  @Test
   void a_late_heartbeat_does_not_withdraw_the_finding() {
     source.status = status();
     second.heardAt = NOW.minusSeconds(5);

@@ -136,6 +136,7 @@ public final class Layout {
         heartbeat,
         0,
         observedAt,
+        observedAt,
         AgentActions.MANUAL);
   }
 

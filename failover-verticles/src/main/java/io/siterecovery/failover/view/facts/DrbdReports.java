@@ -5,6 +5,7 @@ import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.events.internal.WriteCounters;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,9 @@ final class DrbdReports {
   /** The replicas that report {@code suspended:user}, as {@code <cluster>/<node>/<resource>}. */
   private final Set<String> paused = new HashSet<>();
 
+  /** When each replica last changed by more than its counters, by the same key. */
+  private final Map<String, Instant> changedAt = new HashMap<>();
+
   private final ConnectionOutages cuts = new ConnectionOutages();
 
   /**
@@ -39,7 +43,7 @@ final class DrbdReports {
     Map<String, RoutedDrbdState> nodes = reports.computeIfAbsent(resource, _ -> new TreeMap<>());
     String key = cluster + "/" + node;
     if (report == null) {
-      nodes.remove(key);
+      Optional.ofNullable(nodes.remove(key)).map(DrbdReports::replica).ifPresent(changedAt::remove);
       paused.remove(key + "/" + resource);
       cuts.gone(cluster, node, resource);
       return Update.STATE;
@@ -59,6 +63,7 @@ final class DrbdReports {
         && WriteCounters.areAllThatChanged(before.state(), report.state())) {
       return Update.COUNTERS;
     }
+    changedAt.put(replica(report), report.appendedAt());
     if (PeerNames.correct(nodes)) {
       nodes.values().forEach(cuts::update);
     } else {
@@ -80,6 +85,14 @@ final class DrbdReports {
         .flatMap(nodes -> nodes.values().stream())
         .filter(report -> report.cluster().equals(cluster))
         .toList();
+  }
+
+  Instant stateSince(RoutedDrbdState report) {
+    return changedAt.getOrDefault(replica(report), report.appendedAt());
+  }
+
+  private static String replica(RoutedDrbdState report) {
+    return report.cluster() + "/" + report.state().node() + "/" + report.state().resource();
   }
 
   Optional<Instant> cutSince(RoutedDrbdState report, Peer peer) {

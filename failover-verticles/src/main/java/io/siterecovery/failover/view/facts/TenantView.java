@@ -8,7 +8,6 @@ import io.siterecovery.events.cluster.LauncherPodFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VolumeAttachmentFact;
-import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.RoutedBeats;
 import io.siterecovery.events.drbd.RoutedDrbdState;
 import io.siterecovery.failover.core.definition.DefinitionPair.ObjectRef;
@@ -23,10 +22,8 @@ import io.siterecovery.model.ProtectionGroupStatus.LastTest;
 import io.siterecovery.model.ResourceKind;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Facts arrive from the topics, and from responses to our own writes, which may arrive first.
  * The fact with the higher resourceVersion wins, unless the API server shows that it has lost that
  * version ({@link #rewind}). Confined to one Vert.x context.
- *
- * <p>Append times are stored as Kafka set them, and returned by the control plane's clock.
  */
 public final class TenantView {
 
@@ -87,6 +82,10 @@ public final class TenantView {
 
   public ViewLag lag() {
     return lag;
+  }
+
+  public AgentFacts agents() {
+    return new AgentFacts(reports, heartbeats, lag);
   }
 
   public NetworkFacts network() {
@@ -281,11 +280,6 @@ public final class TenantView {
       version++;
       changed.accept(new Change.Everything());
     }
-  }
-
-  /** Whether a node's last report on any disk shows writes that are paused as for a snapshot. */
-  public boolean hasPausedWrites() {
-    return reports.isAnyPaused();
   }
 
   /** Whether a node has ever reported a disk that {@code pgctl restore} made. */
@@ -496,58 +490,6 @@ public final class TenantView {
     return known.links.attachments(cluster, volume);
   }
 
-  public Collection<RoutedDrbdState> drbd(String resource) {
-    return converted(reports.on(resource));
-  }
-
-  /** The last reports of a cluster's nodes on each of their resources. */
-  public List<RoutedDrbdState> drbdOf(String cluster) {
-    return converted(reports.from(cluster));
-  }
-
-  private List<RoutedDrbdState> converted(Collection<RoutedDrbdState> stored) {
-    List<RoutedDrbdState> all = new ArrayList<>(stored);
-    all.replaceAll(report -> {
-      Duration behind = lag.clockBehind(report.cluster());
-      return behind.isZero()
-          ? report
-          : new RoutedDrbdState(
-              report.cluster(),
-              report.siteId(),
-              report.offset(),
-              report.appendedAt().plus(behind),
-              report.state());
-    });
-    return all;
-  }
-
-  /**
-   * Since when a connection in a node's last report is interrupted; empty while it is connected.
-   */
-  public Optional<Instant> cutSince(RoutedDrbdState report, Peer peer) {
-    return reports.cutSince(report, peer).map(at -> at.plus(lag.clockBehind(report.cluster())));
-  }
-
-  /** Nodes of a cluster that have ever reported a resource. */
-  public Set<String> nodes(String cluster) {
-    Set<String> nodes = new HashSet<>();
-    reports.from(cluster).forEach(report -> nodes.add(report.state().node()));
-    heartbeats.of(cluster).ifPresent(b -> nodes.addAll(b.beats().keySet()));
-    return nodes;
-  }
-
-  public Optional<Instant> reloadingSince(String cluster, String node) {
-    return heartbeats.reloadingSince(cluster, node).map(at -> at.plus(lag.clockBehind(cluster)));
-  }
-
-  /** How far a node's clock is behind the control plane's. */
-  public Duration clockBehind(String cluster, String node) {
-    return heartbeats
-        .clockBehind(cluster, node)
-        .map(lag.clockBehind(cluster)::plus)
-        .orElse(Duration.ZERO);
-  }
-
   /** Converts a time that a cluster's API server has set to the control plane's clock. */
   public Instant fromClusterClock(String cluster, Instant time) {
     return time.minus(clockAhead(cluster));
@@ -556,32 +498,6 @@ public final class TenantView {
   /** How far the clock of a cluster's API server is ahead of the control plane's. */
   public Duration clockAhead(String cluster) {
     return reachability(cluster).map(ReachabilityFact::clockAhead).orElse(Duration.ZERO);
-  }
-
-  public Optional<RoutedBeats> heartbeats(String cluster) {
-    return heartbeats
-        .of(cluster)
-        .map(stored -> {
-          Map<String, RoutedBeats.RoutedBeat> all = new HashMap<>(stored.beats());
-          all.replaceAll((node, heartbeat) -> lag.converted(cluster, node, heartbeat));
-          return new RoutedBeats(cluster, stored.siteId(), all);
-        });
-  }
-
-  public Optional<RoutedBeats.RoutedBeat> heartbeat(String cluster, String node) {
-    return heartbeats
-        .of(cluster)
-        .map(b -> b.beats().get(node))
-        .map(heartbeat -> lag.converted(cluster, node, heartbeat));
-  }
-
-  /**
-   * The highest offset of the site's topic that certainly precedes the node's last report. It is
-   * the offset that the node's heartbeat acknowledges. The offset of the heartbeat itself proves
-   * nothing, because the heartbeat may have been delayed.
-   */
-  public long acknowledgedOffset(String cluster, String node) {
-    return heartbeats.acknowledgedOffset(cluster, node);
   }
 
   private static boolean isOlder(@Nullable ClusterFact fact, @Nullable ClusterFact known) {

@@ -28,7 +28,7 @@ class PeerNamesTest {
     assertThat(peersOf("n1")).containsExactly("n2");
     assertThat(peersOf("n2")).containsExactly("n1");
     RoutedDrbdState first = report("n1");
-    assertThat(view.cutSince(first, first.state().peers().getFirst())).contains(NOW);
+    assertThat(view.agents().cutSince(first, first.state().peers().getFirst())).contains(NOW);
   }
 
   @Test
@@ -61,7 +61,7 @@ class PeerNamesTest {
   }
 
   private RoutedDrbdState report(String node) {
-    return view.drbd(RESOURCE).stream()
+    return view.agents().drbd(RESOURCE).stream()
         .filter(report -> report.state().node().equals(node))
         .findFirst()
         .orElseThrow();

@@ -122,8 +122,9 @@ class TenantViewTest {
         .containsExactly(
             new Change.Running("production", Set.of("vm")),
             new Change.Written("production", Set.of("vm")));
-    assertThat(view.drbd("pv")).containsExactly(missing(8192));
+    assertThat(view.agents().drbd("pv")).containsExactly(missing(8192));
     assertThat(view.version()).as("cached observations are outdated").isGreaterThan(version);
+    assertThat(view.agents().stateSince(missing(8192))).isEqualTo(missing(4096).appendedAt());
   }
 
   /** The report of a Primary whose peer is disconnected, and has missed so many bytes. */
@@ -131,7 +132,8 @@ class TenantViewTest {
     SampleReplica primary = new SampleReplica(new ClusterId("cluster1"), "n1", "n2");
     primary.role = Role.PRIMARY;
     primary.to("n2").down(ConnectionState.CONNECTING).outOfSync = bytes;
-    return new RoutedDrbdState("cluster1", "site", bytes, Instant.EPOCH, primary.report().state());
+    return new RoutedDrbdState(
+        "cluster1", "site", bytes, Instant.ofEpochMilli(bytes), primary.report().state());
   }
 
   @Test
@@ -338,10 +340,10 @@ class TenantViewTest {
     view.applyDrbd("cluster1", "n1", "pv-1", later);
     changes.clear();
     view.applyDrbd("cluster1", "n1", "pv-1", earlier);
-    assertThat(view.drbd("pv-1")).containsExactly(later);
+    assertThat(view.agents().drbd("pv-1")).containsExactly(later);
     assertThat(changes).isEmpty();
     view.applyDrbd("cluster1", "n1", "pv-1", inAnewTopic);
-    assertThat(view.drbd("pv-1")).containsExactly(inAnewTopic);
+    assertThat(view.agents().drbd("pv-1")).containsExactly(inAnewTopic);
   }
 
   @Test
@@ -409,11 +411,11 @@ class TenantViewTest {
   @Test
   void a_report_is_as_recent_as_the_acknowledged_offset_of_its_heartbeat() {
     view.applyHeartbeats(heartbeats(900, null));
-    assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(-1);
+    assertThat(view.agents().acknowledgedOffset("cluster1", "n1")).isEqualTo(-1);
     view.applyHeartbeats(heartbeats(1000, 899L));
-    assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
+    assertThat(view.agents().acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
     view.applyHeartbeats(heartbeats(1001, 898L));
-    assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
+    assertThat(view.agents().acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
   }
 
   @Test
@@ -434,11 +436,11 @@ class TenantViewTest {
   void positions_of_a_topic_are_reset_when_it_is_created_again() {
     view.applyHeartbeats(heartbeats(1000, 899L));
     view.applyHeartbeats(heartbeats(1001, 898L));
-    assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
+    assertThat(view.agents().acknowledgedOffset("cluster1", "n1")).isEqualTo(899);
     view.applyHeartbeats(heartbeats(4, null));
-    assertThat(view.acknowledgedOffset("cluster1", "n1")).isNegative();
+    assertThat(view.agents().acknowledgedOffset("cluster1", "n1")).isNegative();
     view.applyHeartbeats(heartbeats(6, 5L));
-    assertThat(view.acknowledgedOffset("cluster1", "n1")).isEqualTo(5);
+    assertThat(view.agents().acknowledgedOffset("cluster1", "n1")).isEqualTo(5);
   }
 
   private static RoutedBeats heartbeats(long offset, @Nullable Long acknowledged) {

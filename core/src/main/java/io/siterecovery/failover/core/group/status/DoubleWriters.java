@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  *
  * <p>Even two recent reports are not enough. A guest that waits for a disk starts as soon as the
  * other one's node dies, and we would then advise stopping the only guest that is left. So each
- * agent must have sent a heartbeat after the other's report. Kafka gives all of these their time.
+ * agent must have sent a heartbeat after the other began to write. Kafka gives all of these their
+ * time.
  */
 record DoubleWriters(GroupObservation observed) {
 
@@ -36,7 +37,7 @@ record DoubleWriters(GroupObservation observed) {
   private record Writer(VolumeHandle volume, NodeReport report) {
     boolean wasAliveAfter(Writer other) {
       return report.heartbeat() instanceof Heartbeat.Received last
-          && !last.appendedAt().isBefore(other.report().reportedAt());
+          && !last.appendedAt().isBefore(other.report().stateSince());
     }
   }
 
@@ -73,7 +74,7 @@ record DoubleWriters(GroupObservation observed) {
 
   private Optional<Candidate> candidate(String vm, List<Site> sites, Replication replication) {
     boolean isShared = false;
-    // A busy disk keeps sending reports, each of which would withdraw the finding for a moment.
+    // Each change of a disk's state would otherwise withdraw the finding for a moment.
     boolean isConfirmed = new StoredIncidents(observed).doubleWriters().anyMatch(vm::equals);
     for (Writer one : writers(sites.getFirst(), vm, replication)) {
       for (Writer other : writers(sites.getLast(), vm, replication)) {
