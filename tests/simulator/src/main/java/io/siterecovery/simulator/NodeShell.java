@@ -1,5 +1,6 @@
 package io.siterecovery.simulator;
 
+import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.world.DrbdCommands;
 import io.siterecovery.simulator.world.DrbdResource;
@@ -14,7 +15,9 @@ import java.util.regex.Pattern;
  * Runs the {@code drbdadm} repairs that a status prints, as an administrator who pastes them into a
  * shell on each node and knows nothing else about the replicas.
  */
-record NodeShell(World world, RunTrace trace) {
+record NodeShell(World world, EventQueue events, RunTrace trace) {
+
+  private static final Pattern WAIT = Pattern.compile("wait (\\d+) seconds, and then([^\"]*)");
 
   private static final String DRBDADM = "drbdadm [\\w-]+(?: --[\\w=-]+)* [\\w:-]*\\w";
   private static final Pattern LINE =
@@ -41,6 +44,16 @@ record NodeShell(World world, RunTrace trace) {
 
   /** Returns whether the text has any commands. */
   boolean runAll(String text) {
+    return runNow(
+        WAIT.matcher(text)
+            .replaceAll(wait -> {
+              String later = wait.group(2);
+              events.after(Long.parseLong(wait.group(1)) * EventQueue.SECOND, () -> runNow(later));
+              return "";
+            }));
+  }
+
+  private boolean runNow(String text) {
     Matcher lines = LINE.matcher(asDrbdadm(world, text));
     boolean any = false;
     while (lines.find()) {

@@ -176,7 +176,7 @@ final class Operators extends ScheduledActions {
                 "user",
                 () -> "cancels " + o.object().key(),
                 () -> edit(o.server(), USER, o.object().key(), t -> spec(t).put("cancel", true))));
-    NodeShell shell = new NodeShell(world, trace);
+    NodeShell shell = new NodeShell(world, events, trace);
     for (Group group : world.layout().groups()) {
       String active = activeSite(group);
       if (active.isEmpty()) {

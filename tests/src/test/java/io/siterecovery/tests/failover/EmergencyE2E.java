@@ -111,8 +111,12 @@ class EmergencyE2E {
               assertThat(status(in, "on-my-word", "{.status.result}: {.status.message}"))
                   .containsPattern(
                       "Moved, data loss Lossy: .*Data loss: at most \\d+ .iB: the writes since .*measured after the site returned"));
-      assertThat(NodeShells.type(in.world.drbd(), condition(in, "Reprotecting"))).isPositive();
-      healthy(in.dr, NAMESPACE, GROUP);
+      List<String> steps = List.of(condition(in, "Reprotecting").split("wait 30 seconds"));
+      assertThat(steps).hasSize(2);
+      for (String step : steps) {
+        assertThat(NodeShells.type(in.world.drbd(), step)).isPositive();
+        healthy(in.dr, NAMESPACE, GROUP);
+      }
       assertThat(in.quorum.ok("describe", "protectionzone", "-n", "dr-prod"))
           .contains("cluster1 is down: API server unreachable since")
           .contains("cluster1 is healthy");

@@ -60,10 +60,18 @@ public record DrbdTool(String resource) {
    * is disconnected. A disk in use is not disconnected, because {@code secondary} fails first.
    */
   public String discard(List<Peer> peers) {
+    return demote() + " && " + restartAll("connect --discard-my-data", peers);
+  }
+
+  /** DRBD keeps {@code --discard-my-data} for each peer until it connects, or is disconnected. */
+  public String endDiscard(List<Peer> peers) {
+    return restartAll("connect", peers);
+  }
+
+  private String restartAll(String connect, List<Peer> peers) {
     String id =
         OperatorModel.owns(resource) && !peers.isEmpty() ? " " + peers.getFirst().nodeId() : "";
-    return String.join(
-        " && ", demote(), local("disconnect") + id, local("connect --discard-my-data") + id);
+    return local("disconnect") + id + " && " + local(connect) + id;
   }
 
   private String ofVolumes(String command, Peer peer) {

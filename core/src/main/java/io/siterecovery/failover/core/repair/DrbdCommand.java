@@ -147,6 +147,11 @@ public record DrbdCommand(
         text(replica, tool(replica).discard(replica.state().peers())));
   }
 
+  /** What a node agent does at the end of a discard, and an administrator has to do later. */
+  static String endDiscard(NodeReport replica) {
+    return text(replica, tool(replica).endDiscard(replica.state().peers()));
+  }
+
   public boolean dropsLink() {
     return action.equals(Optional.of(DrbdAction.RECONNECT));
   }

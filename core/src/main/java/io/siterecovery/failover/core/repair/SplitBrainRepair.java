@@ -82,6 +82,16 @@ public final class SplitBrainRepair {
   }
 
   /**
+   * The last step of a repair by hand. A replica whose peer has not connected would otherwise wait
+   * for it without a limit, and also discard what a failover to its site has written since.
+   */
+  public List<String> endOfDiscards() {
+    return Stream.concat(diverged.stream().map(Divergence::loser), undecided.stream())
+        .map(DrbdCommand::endDiscard)
+        .toList();
+  }
+
+  /**
    * The commands that can run now. A winner that connects before the loser is set to discard finds
    * the split brain again.
    */

@@ -65,8 +65,11 @@ class SplitBrainTest extends GroupScene {
   void without_agent_actions_the_repair_is_printed() {
     returned.actions = AgentActions.MANUAL;
     assertThat(shown("Reprotecting").message())
-        .contains(
-            "spec.drbdActions: Manual", "on n1: drbdadm secondary pvc-1", "--discard-my-data");
+        .contains("spec.drbdActions: Manual", "on n1: drbdadm secondary pvc-1", "--discard-my-data")
+        .containsSubsequence(
+            "--discard-my-data",
+            "wait 30 seconds",
+            "on n1: drbdadm disconnect pvc-1 && drbdadm connect pvc-1");
   }
 
   @Test

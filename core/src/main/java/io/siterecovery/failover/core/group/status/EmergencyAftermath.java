@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
+import java.util.ArrayList;
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
@@ -112,16 +113,19 @@ final class EmergencyAftermath {
             first.replica().name(),
             differences.size() > 1 ? " (and %d more)".formatted(differences.size() - 1) : "",
             Commands.explain("ReplicasDiffer"),
-            step(Commands.reprotectDiscarding(observed.group()), commands));
+            step(Commands.reprotectDiscarding(observed.group()), commands, List.of()));
   }
 
-  private static String step(String reprotect, List<DrbdCommand> commands) {
+  private static String step(String reprotect, List<DrbdCommand> commands, List<String> later) {
     List<DrbdCommand> manual = commands.stream().filter(command -> !command.agentCanRun()).toList();
+    List<String> lines = new ArrayList<>(DrbdCommands.texts(commands));
+    if (!later.isEmpty()) {
+      lines.add("wait 30 seconds, and then end the discard, so that it cannot affect later writes");
+      lines.addAll(later);
+    }
     return manual.isEmpty()
         ? reprotect
-        : "these commands (%s): %s"
-            .formatted(
-                DrbdCommands.whyManual(manual), DrbdCommands.shown(DrbdCommands.texts(commands)));
+        : "these commands (%s): %s".formatted(DrbdCommands.whyManual(manual), DrbdCommands.shown(lines));
   }
 
   private String standAlone(SplitBrainRepair repair) {
@@ -134,7 +138,7 @@ final class EmergencyAftermath {
     Stream<DrbdCommand> releases =
         new DrbdRepairs(observed)
             .frozenSources().stream().filter(command -> !command.agentCanRun());
-    String step = step(reprotect, Stream.concat(releases, repair.commands().stream()).toList());
+    String step = step(reprotect, Stream.concat(releases, repair.commands().stream()).toList(), repair.endOfDiscards());
     if (repair.isUndecided()) {
       return "replicas are StandAlone, and the node agents report no cause. Check the kernel log (dmesg). Only if it shows a split brain and you want to keep the data on %s, run %s"
           .formatted(active, step);
