@@ -144,9 +144,10 @@ final class ApiClient implements KubernetesApi {
       ResourceKind kind, String namespace, String name, JsonPatch patch, boolean status) {
     ObjectKey key = key(kind, namespace, name);
     JsonNode body = sent(patch.toJson());
+    Author decider = author.decidingAt(process.agenda().micros());
     return write(
         new Write(key, status ? "patch status of" : "patch", body),
-        () -> server.patch(author, key, body, status, false).object());
+        () -> server.patch(decider, key, body, status, false).object());
   }
 
   @Override

@@ -52,6 +52,9 @@ final class OwnershipRules {
   private final Map<Group, ClusterId> lastActiveSites = new HashMap<>();
   private final Map<Group, Long> movedAt = new HashMap<>();
 
+  /** When the write that is being checked was decided. */
+  private long decidedAt;
+
   OwnershipRules(
       World world,
       StoredState truth,
@@ -105,6 +108,7 @@ final class OwnershipRules {
             .map(f -> StoredState.micros(f.text("metadata", "creationTimestamp")))
             .orElse(now.getAsLong());
     recovery.check(group.get(), before, next, began);
+    decidedAt = change.author().decidedAt();
     holder(group.get(), before, next);
     lock(group.get(), change, before, next);
   }
@@ -247,6 +251,10 @@ final class OwnershipRules {
   /**
    * When ownership is transferred in an emergency, the target's disks are usable. No VM at the
    * source can write, unless a user falsely confirmed that and the Failover records the override.
+   *
+   * <p>An isolated guest regains its quorum when the link returns. No control plane can tell whether
+   * that is just before its write lands or just after, so the time of the decision counts. In both
+   * cases the target has to wait for that guest, which {@link Oracle#checkStep} checks.
    */
   private void grantedInEmergency(
       Group group, List<Machine> machines, Ownership next, String from, String to) {
@@ -259,7 +267,7 @@ final class OwnershipRules {
           world.kubeVirt(from).guest(machine).filter(g -> !g.isOff() && !writes.excused(g));
       if (confirmed && recorded) {
         confirmations.confirmedOff(machine, from);
-      } else if (alive.filter(Guest::canWrite).isPresent()) {
+      } else if (alive.filter(guest -> guest.canWriteSince(decidedAt)).isPresent()) {
         found.accept(
             "SingleWriter",
             "ownership was transferred to " + to + " while " + alive.get() + " can write");

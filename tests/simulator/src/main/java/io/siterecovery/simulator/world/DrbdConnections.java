@@ -200,8 +200,8 @@ final class DrbdConnections {
       a.forced = false;
       b.forced = false;
     }
-    a.quorum = hasQuorum(a);
-    b.quorum = hasQuorum(b);
+    a.hasQuorumFrom(hasQuorum(a), events.micros());
+    b.hasQuorumFrom(hasQuorum(b), events.micros());
     boolean same = aFollowsB && bFollowsA;
     long behind = Math.max(link.outOfSync, back.outOfSync);
     boolean whole = a.disk != DiskState.INCONSISTENT && b.disk != DiskState.INCONSISTENT;

@@ -117,6 +117,11 @@ public final class Guest {
     return false;
   }
 
+  /** Whether a disk accepts writes now, and has not had to regain its quorum since that time. */
+  public boolean canWriteSince(long micros) {
+    return !off && devices.stream().anyMatch(d -> d.canWrite() && d.quorumRestoredAt <= micros);
+  }
+
   public boolean hasBootedFrom(DrbdResource disk) {
     return startedFrom.containsKey(disk);
   }

@@ -45,6 +45,10 @@ public final class Replica {
   boolean primary;
   boolean quorum = true;
 
+  /** When a connection last restored its quorum, in microseconds. */
+  long quorumRestoredAt;
+
+
   /** Whether a command made it Primary. It then stays Primary when its device is closed. */
   boolean promoted;
 
@@ -204,6 +208,13 @@ public final class Replica {
   /** Whether the disk is up to date, or was so at that time or later. */
   public boolean upToDateSince(long micros) {
     return upToDate() || wasGoodUntil >= micros;
+  }
+
+  void hasQuorumFrom(boolean has, long now) {
+    if (has && !quorum) {
+      quorumRestoredAt = now;
+    }
+    quorum = has;
   }
 
   void worsens(DiskState next, long now) {
