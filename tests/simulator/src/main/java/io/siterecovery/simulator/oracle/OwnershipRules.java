@@ -252,9 +252,9 @@ final class OwnershipRules {
    * When ownership is transferred in an emergency, the target's disks are usable. No VM at the
    * source can write, unless a user falsely confirmed that and the Failover records the override.
    *
-   * <p>An isolated guest regains its quorum when the link returns. No control plane can tell whether
-   * that is just before its write lands or just after, so the time of the decision counts. In both
-   * cases the target has to wait for that guest, which {@link Oracle#checkStep} checks.
+   * <p>An isolated guest regains its quorum when the link returns. No control plane can tell
+   * whether that is just before its write lands or just after, so the time of the decision counts.
+   * In both cases the target has to wait for that guest, which {@link Oracle#checkStep} checks.
    */
   private void grantedInEmergency(
       Group group, List<Machine> machines, Ownership next, String from, String to) {

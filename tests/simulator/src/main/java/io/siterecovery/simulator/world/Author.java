@@ -11,7 +11,8 @@ package io.siterecovery.simulator.world;
  * @param decidedAt when the control plane decided a patch, in microseconds. A paused process sends
  *     it much later
  */
-public record Author(String user, String who, String deployment, boolean ours, boolean human, long decidedAt) {
+public record Author(
+    String user, String who, String deployment, boolean ours, boolean human, long decidedAt) {
 
   Author(String user, String who, String deployment, boolean ours, boolean human) {
     this(user, who, deployment, ours, human, Long.MAX_VALUE);

@@ -48,7 +48,6 @@ public final class Replica {
   /** When a connection last restored its quorum, in microseconds. */
   long quorumRestoredAt;
 
-
   /** Whether a command made it Primary. It then stays Primary when its device is closed. */
   boolean promoted;
 

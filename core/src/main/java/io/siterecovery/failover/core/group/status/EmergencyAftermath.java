@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group.status;
 
-import java.util.ArrayList;
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.events.drbd.DrbdResourceState;
@@ -27,6 +26,7 @@ import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.DataLossText;
 import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.UserText;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +125,8 @@ final class EmergencyAftermath {
     }
     return manual.isEmpty()
         ? reprotect
-        : "these commands (%s): %s".formatted(DrbdCommands.whyManual(manual), DrbdCommands.shown(lines));
+        : "these commands (%s): %s"
+            .formatted(DrbdCommands.whyManual(manual), DrbdCommands.shown(lines));
   }
 
   private String standAlone(SplitBrainRepair repair) {
@@ -138,7 +139,11 @@ final class EmergencyAftermath {
     Stream<DrbdCommand> releases =
         new DrbdRepairs(observed)
             .frozenSources().stream().filter(command -> !command.agentCanRun());
-    String step = step(reprotect, Stream.concat(releases, repair.commands().stream()).toList(), repair.endOfDiscards());
+    String step =
+        step(
+            reprotect,
+            Stream.concat(releases, repair.commands().stream()).toList(),
+            repair.endOfDiscards());
     if (repair.isUndecided()) {
       return "replicas are StandAlone, and the node agents report no cause. Check the kernel log (dmesg). Only if it shows a split brain and you want to keep the data on %s, run %s"
           .formatted(active, step);
