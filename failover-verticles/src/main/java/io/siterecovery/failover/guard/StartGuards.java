@@ -1,5 +1,6 @@
 package io.siterecovery.failover.guard;
 
+import io.siterecovery.model.FenceEntries;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.common.DirectRelease;
@@ -364,17 +365,19 @@ public final class StartGuards implements Capability {
   }
 
   /**
-   * The VMs that are fenced at the other site. Such a VM can join a group there while this site is
-   * down, when it is too late to guard it here. Until it joins, it is released with each boot.
+   * The VMs and PVCs that are fenced at the other site. Such a VM can join a group there while this
+   * site is down, when it is too late to guard it here. Until it joins, it is released with each boot.
    */
   private Set<String> withStandbyCopy(ClusterId site, String namespace) {
-    Set<String> here =
+    Set<String> vms =
         services.view().list(site.name(), ResourceKind.VIRTUAL_MACHINE, namespace).keySet();
+    Set<String> pvcs =
+        services.view().list(site.name(), ResourceKind.PERSISTENT_VOLUME_CLAIM, namespace).keySet();
     return views.sites().stream()
         .filter(other -> !other.equals(site))
         .flatMap(other -> services.view().fence(other.name(), namespace).stream())
         .flatMap(fence -> fence.claims().keySet().stream())
-        .filter(here::contains)
+        .filter(entry -> FenceEntries.isClaim(entry) ? pvcs.contains(FenceEntries.name(entry)) : vms.contains(entry))
         .collect(Collectors.toSet());
   }
 
