@@ -166,7 +166,7 @@ final class GroupObserver {
             .filter(_ -> !isCandidate)
             .map(ObservedOwnership::ownership)
             .flatMap(o -> Membership.of(listed, o, o.fencingToken(tenant.name(), group)))
-            .map(members -> members.pending(isDead))
+            .map(members -> members.pending(group.namespace(), isDead))
             .orElse(PendingMembers.NONE)
             .and(isCandidate ? Map.of() : new Provisioning(group.namespace()).newVms(listed));
     List<Site> sites = listed.stream().map(pending::without).toList();

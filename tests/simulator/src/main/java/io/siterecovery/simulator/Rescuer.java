@@ -1,5 +1,6 @@
 package io.siterecovery.simulator;
 
+import io.siterecovery.simulator.world.Machine;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -117,6 +118,7 @@ final class Rescuer extends ScheduledActions {
     boolean readIt = failover.isEmpty() || dryRunDone || events.micros() - since >= TO_READ;
     if (readIt && !allRun(group) && !followsAdvice(group, failover)) {
       failover.filter(_ -> !world.agentsAct(group)).ifPresent(this::reconnect);
+      failover.ifPresent(ended -> stopUnjoinedVms(group, ended));
       request(group, target, true, !dryRunDone && random.chance(0.3));
     }
   }
@@ -184,6 +186,17 @@ final class Rescuer extends ScheduledActions {
         Optional.ofNullable(world.resources().get(resource))
             .filter(r -> r.isOn(node))
             .ifPresent(r -> run(r.commands(), verb, r.on(node)));
+      }
+    }
+  }
+
+  /** Stops the VMs that cannot join the group at the other site, as the result advises. */
+  private void stopUnjoinedVms(Group group, Stored ended) {
+    String site = World.otherThan(target);
+    String reasons = ended.at("status", "virtualMachines").toString();
+    for (Machine vm : group.machines()) {
+      if (reasons.matches("(?s).*when you run on %s\\S*: virtctl stop %s -n %s.*".formatted(site, vm.name(), vm.namespace()))) {
+        act("user", () -> "stops " + vm + " on " + site, () -> switchVm(site, USER, vm, false));
       }
     }
   }

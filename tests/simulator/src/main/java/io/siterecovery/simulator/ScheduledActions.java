@@ -1,5 +1,6 @@
 package io.siterecovery.simulator;
 
+import io.siterecovery.model.ResourceKind;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -59,6 +60,20 @@ abstract class ScheduledActions {
     ObjectNode tree = before.tree().deepCopy();
     change.accept(tree);
     server.replace(author, key, tree);
+  }
+
+  void switchVm(String site, Author author, Machine vm, boolean on) {
+    edit(
+        world.at(site),
+        author,
+        new ObjectKey(ResourceKind.VIRTUAL_MACHINE, vm.namespace(), vm.name()),
+        tree -> {
+          if (vm.runStrategy()) {
+            spec(tree).put("runStrategy", on ? "Always" : "Halted");
+          } else {
+            spec(tree).put("running", on);
+          }
+        });
   }
 
   static ObjectNode spec(ObjectNode tree) {

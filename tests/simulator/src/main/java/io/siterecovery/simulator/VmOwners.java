@@ -179,18 +179,7 @@ final class VmOwners extends ScheduledActions {
     act(
         author.who(),
         () -> (on ? "starts " : "stops ") + machine + " on " + site,
-        () ->
-            edit(
-                world.at(site),
-                author,
-                key,
-                t -> {
-                  if (machine.runStrategy()) {
-                    spec(t).put("runStrategy", on ? "Always" : "Halted");
-                  } else {
-                    spec(t).put("running", on);
-                  }
-                }));
+        () -> switchVm(site, author, machine, on));
   }
 
   private static boolean halted(Stored vm) {

@@ -107,7 +107,7 @@ final class RequestMessages {
             c.lock().uid(),
             c.owner().map(Ownership.HistoryEntry::displayName).orElse(c.lock().failover()))
         .next(
-            "wait for that Failover to finish, or cancel it%s",
+            "wait for that Failover to finish, or cancel it if it has not transferred the group yet%s",
             c.owner().map(owner -> ". To do so, " + Commands.runCancel(owner)).orElse(""));
   }
 

@@ -168,11 +168,11 @@ class MembershipTest extends GroupScene {
   void a_former_member_is_left_running_at_the_standby_site_unless_its_node_is_dead() {
     ownership = Optional.of(MOVED);
     source.up();
-    assertThat(membership().pending(_ -> true).vms()).as("never protected").containsKey("vm");
+    assertThat(membership().pending("production", _ -> true).vms()).as("never protected").containsKey("vm");
 
     target.fenced(AT_SOURCE);
     assertThat(waitsAt()).contains(SOURCE);
-    assertThat(membership().pending(_ -> true).vms()).isEmpty();
+    assertThat(membership().pending("production", _ -> true).vms()).isEmpty();
   }
 
   @Test
@@ -273,7 +273,7 @@ class MembershipTest extends GroupScene {
   }
 
   private PendingMembers pending() {
-    return membership().pending(_ -> false);
+    return membership().pending("production", _ -> false);
   }
 
   private Optional<ClusterId> waitsAt() {

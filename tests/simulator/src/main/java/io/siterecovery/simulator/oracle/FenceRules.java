@@ -149,10 +149,19 @@ final class FenceRules {
         && !isReleased
         && !owns(pvc)
         && truth.hasJoined(pvc.group(), pvc.machine())
+        && leadsToItsDisk(pvc)
         && server.admission().inForce(pvc.group().namespace())
         && !server.admission().holdsClaim(pvc.group().namespace(), pvc.name())) {
       violated(pvc, "is neither fenced nor held after its site has returned");
     }
+  }
+
+  /** It does not if its VM has gone on with the disks that this PVC was to replace. */
+  private boolean leadsToItsDisk(Pvc pvc) {
+    return world
+        .volume(pvc.site(), pvc.machine(), pvc.name())
+        .filter(world.disk(pvc.machine(), pvc.name()).name()::equals)
+        .isPresent();
   }
 
   private Set<String> boots(String site) {

@@ -23,7 +23,7 @@ record MatchingDisks(Machine vm, List<Copy> disks) {
   record Copy(String name, long lacksSince, long hasUntil) {
 
     static Copy of(DrbdResource disk, String from, String to) {
-      long last = disk.lastShared();
+      long last = disk.lastSharedAt(to, from);
       return new Copy(
           disk.name(), disk.missingAt(to, from).since(), last == 0 ? 0 : disk.writtenAt(last));
     }

@@ -289,13 +289,7 @@ public final class RescueRules {
     if (time.getAsLong() - since > SOON) {
       found.unless(
           survivorsCutOff(machine, lastStatusMessage(group))
-              // A VM that has not joined is left running. One whose node has died must be
-              // recovered.
-              .or(() ->
-                  truth
-                      .excuses()
-                      .waitsToJoin(group, machine, World.otherThan(target))
-                      .filter(_ -> machineRuns(machine)))
+              .or(() -> waitsForCutOffVm(group))
               .or(() ->
                   truth
                       .excuses()
@@ -314,7 +308,8 @@ public final class RescueRules {
 
   /** An unreachable site must not delay VMs once this site owns their group. */
   private void startsAtOnce(Group group, Machine machine, long ableSince) {
-    if (truth.isLeftBehind(group, machine)) {
+    // Such a VM has not been transferred. RecoverableVmsRun still applies to it.
+    if (truth.isLeftBehind(group, machine) || (truth.mayNotHaveJoined(group, machine) && !truth.hasJoined(group, machine))) {
       granted.remove(machine);
       return;
     }
@@ -338,6 +333,15 @@ public final class RescueRules {
         .survivorsCutOff(machine, target)
         // Without other faults, the agents' reports show that another replica is as recent.
         .or(() -> excuses.outdatedSurvivorCutOff(machine, target, message).filter(_ -> !wasCalm));
+  }
+
+  /** A Failover keeps its lock while it waits for such a VM, so no other can recover the rest. */
+  private Optional<Excuse> waitsForCutOffVm(Group group) {
+    return group.machines().stream()
+        .filter(_ -> truth.ownership(group).flatMap(Ownership::lock).isPresent())
+        .filter(vm -> truth.heldAt(group, target) && !truth.isLeftBehind(group, vm) && !obstacles().runs(vm))
+        .flatMap(vm -> truth.excuses().survivorsCutOff(vm, target).stream())
+        .findFirst();
   }
 
   private RecoveryObstacles obstacles() {

@@ -169,23 +169,26 @@ public final class DrbdResource {
 
   /** The acknowledged writes of one site that the best running disk of the other site lacks. */
   public Missing missingAt(String target, String source) {
+    return missing(headAt(source), bestAt(target, source).content);
+  }
+
+  /** The last of the source's writes that this disk has. */
+  public long lastSharedAt(String target, String source) {
+    return writes.lastShared(headAt(source), bestAt(target, source).content);
+  }
+
+  private Replica bestAt(String target, String source) {
     long head = headAt(source);
     boolean anyUp = disksAt(target).anyMatch(r -> r.up);
     return disksAt(target)
         .filter(r -> r.up || !anyUp)
-        .map(r -> missing(head, r.content))
-        .min(Comparator.comparingLong(Missing::bytes))
+        .min(Comparator.comparingLong(r -> missing(head, r.content).bytes()))
         .orElseThrow();
   }
 
   /** The last write that any disk of the site has. */
   public long headAt(String site) {
     return disksAt(site).mapToLong(r -> r.content).max().orElse(0);
-  }
-
-  /** The last write that both sites have. */
-  public long lastShared() {
-    return writes.lastShared(headAt(World.EAST), headAt(World.WEST));
   }
 
   private Stream<Replica> disksAt(String site) {

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.model;
 
+import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member.Disk;
@@ -149,17 +150,17 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
   /**
    * @param isDead whether a node has that verdict
    */
-  public PendingMembers pending(Predicate<String> isDead) {
+  public PendingMembers pending(String namespace, Predicate<String> isDead) {
     Map<String, Wait> waits = new TreeMap<>();
     for (Member member : active.members()) {
       if (!isMember(member.name())) {
-        waitOf(member.name(), isDead).ifPresent(wait -> waits.put(member.name(), wait));
+        waitOf(member.name(), namespace, isDead).ifPresent(wait -> waits.put(member.name(), wait));
       }
     }
     return new PendingMembers(waits);
   }
 
-  private Optional<Wait> waitOf(String vm, Predicate<String> isDead) {
+  private Optional<Wait> waitOf(String vm, String namespace, Predicate<String> isDead) {
     Member here = at(active, vm);
     Member there = at(standby, vm);
     if (wasLastAtLostSite(vm) || wasLastOnDeadNode(there, isDead)) {
@@ -168,8 +169,11 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
     if (!standby.fences(vm) && runs(there, here)) {
       return fault(
           standby,
-          "VM %s runs on the standby site %s, so it has not joined the group and is not protected."
-              + " It joins when the group fails over to %2$s, or when you stop it there",
+          "VM %s "
+              + (there.power() == Power.UP ? "runs" : "is set to run")
+              + " on the standby site %s, so it has not joined the group and is not protected."
+              + " It joins when the group fails over to %2$s, or when you "
+              + Commands.runOn(standby.cluster(), Commands.stopVm(vm, namespace)),
           vm);
     }
     if (isTaken(vm)) {
