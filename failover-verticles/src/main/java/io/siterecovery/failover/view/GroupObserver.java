@@ -148,6 +148,8 @@ final class GroupObserver {
     Optional<Definition> written = register.definition(group);
 
     ExcessMembers surplus = held ? newcomers.surplus(group, named) : ExcessMembers.NONE;
+    List<String> present = surplus.without(named);
+    List<Site> listed = clusters.stream().map(c -> site(c, group, present)).toList();
     Optional<Definition> definition =
         written.map(d ->
             new Definition(
@@ -155,9 +157,10 @@ final class GroupObserver {
                 d.meta(),
                 surplus.without(d.spec()),
                 register.origin(d),
-                register.labels(group, d)));
-    List<String> present = surplus.without(named);
-    List<Site> listed = clusters.stream().map(c -> site(c, group, present)).toList();
+                register.labels(group, d),
+                listed.stream().allMatch(site -> site.object().isEmpty())
+                    ? register.quorumCopy(group).map(GroupObservation.Copy::status)
+                    : Optional.empty()));
     Predicate<String> isDead =
         node ->
             new Replications(view, tenant).of(listed, ownership).verdicts(now).of(node).isDead();

@@ -149,6 +149,16 @@ class DoubleWritersTest extends GroupScene {
   }
 
   @Test
+  void a_group_that_only_the_quorum_cluster_has_remembers_the_damage_too() {
+    onlyStatus = Optional.of(status());
+    target.down();
+    second.role = Role.SECONDARY;
+    hasJoined = true;
+
+    assertThat(advice()).contains("Restart the VMs and check their file systems");
+  }
+
+  @Test
   void a_planned_failover_is_refused_until_one_guest_has_stopped() {
     assertThat(preflightInput(false).refused().orElseThrow().message())
         .startsWith("VMs are running at both sites on the same disk")

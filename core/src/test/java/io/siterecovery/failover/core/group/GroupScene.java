@@ -104,6 +104,7 @@ public abstract class GroupScene {
   Duration createdAgo = Duration.ZERO;
   boolean paused;
   Optional<ClusterId> writtenAt = Optional.of(SOURCE);
+  Optional<ProtectionGroupStatus> onlyStatus = Optional.empty();
   SyncResult definitions = SyncResult.NONE;
   DrbdTaints taints = DrbdTaints.NONE;
   DeploymentRestrictions standing = DeploymentRestrictions.NONE;
@@ -171,7 +172,7 @@ public abstract class GroupScene {
             "us",
             GROUP,
             true,
-            Optional.of(new Definition(writtenAt, definition(), spec)),
+            Optional.of(new Definition(writtenAt, definition(), spec, "", Map.of(), onlyStatus)),
             ownership.map(o -> new ObservedOwnership("o", "1", o)),
             operation,
             List.of(source.site(spec, false), target.site(spec(target.copyDesires), true)),

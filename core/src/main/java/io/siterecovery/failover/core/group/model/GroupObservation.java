@@ -124,16 +124,18 @@ public record GroupObservation(
    * @param origin that cluster as a {@link
    *     io.siterecovery.failover.core.group.membership.CopyOrigin}; empty if it is not known
    * @param labels those by which plans select the group
+   * @param onlyStatus its status, if no site has an object of the group that could store one
    */
   public record Definition(
       Optional<ClusterId> at,
       ObjectMeta meta,
       ProtectionGroupSpec spec,
       String origin,
-      Map<String, String> labels) {
+      Map<String, String> labels,
+      Optional<ProtectionGroupStatus> onlyStatus) {
 
     public Definition(Optional<ClusterId> at, ObjectMeta meta, ProtectionGroupSpec spec) {
-      this(at, meta, spec, "", Map.of());
+      this(at, meta, spec, "", Map.of(), Optional.empty());
     }
 
     public boolean paused() {
