@@ -1,5 +1,6 @@
 package io.siterecovery.simulator.oracle;
 
+import io.siterecovery.simulator.world.Guest;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
@@ -40,8 +41,9 @@ final class LossRules {
   /**
    * @param head the source's last write at the transfer
    * @param atLeast what the target's best replica lacked then
+   * @param dead a guest from before the target's last power cut, which its API server still shows
    */
-  private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast) {}
+  private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast, Optional<Guest> dead) {}
 
   private final Map<String, List<MatchingDisks>> matches = new HashMap<>();
 
@@ -74,7 +76,7 @@ final class LossRules {
     for (Machine vm : machines.stream().filter(m -> truth.isMember(group, m)).toList()) {
       for (String pvc : vm.claims()) {
         DrbdResource disk = truth.knownDisk(vm, pvc);
-        disks.add(new Transfer(vm, disk, to, disk.headAt(from), disk.missingAt(to, from)));
+        disks.add(new Transfer(vm, disk, to, disk.headAt(from), disk.missingAt(to, from), world.kubeVirt(to).guest(vm).filter(Guest::isOff)));
       }
     }
     transfers.put(failoverUid, disks);
@@ -129,6 +131,7 @@ final class LossRules {
     return world
         .kubeVirt(transfer.to())
         .guest(transfer.vm())
+        .filter(guest -> !transfer.dead().equals(Optional.of(guest)))
         .map(guest -> guest.missed(transfer.disk(), transfer.head()))
         .filter(missed -> missed.bytes() > transfer.atLeast().bytes())
         .orElse(transfer.atLeast());
