@@ -1,6 +1,5 @@
 package io.siterecovery.failover.guard;
 
-import io.siterecovery.model.FenceEntries;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.common.DirectRelease;
@@ -15,6 +14,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.GroupViews;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.StartGuard;
 import io.siterecovery.platform.Urgency;
@@ -366,7 +366,8 @@ public final class StartGuards implements Capability {
 
   /**
    * The VMs and PVCs that are fenced at the other site. Such a VM can join a group there while this
-   * site is down, when it is too late to guard it here. Until it joins, it is released with each boot.
+   * site is down, when it is too late to guard it here. Until it joins, it is released with each
+   * boot.
    */
   private Set<String> withStandbyCopy(ClusterId site, String namespace) {
     Set<String> vms =
@@ -377,7 +378,10 @@ public final class StartGuards implements Capability {
         .filter(other -> !other.equals(site))
         .flatMap(other -> services.view().fence(other.name(), namespace).stream())
         .flatMap(fence -> fence.claims().keySet().stream())
-        .filter(entry -> FenceEntries.isClaim(entry) ? pvcs.contains(FenceEntries.name(entry)) : vms.contains(entry))
+        .filter(entry ->
+            FenceEntries.isClaim(entry)
+                ? pvcs.contains(FenceEntries.name(entry))
+                : vms.contains(entry))
         .collect(Collectors.toSet());
   }
 

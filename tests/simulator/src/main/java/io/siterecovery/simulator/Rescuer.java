@@ -1,6 +1,5 @@
 package io.siterecovery.simulator;
 
-import io.siterecovery.simulator.world.Machine;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,6 +10,7 @@ import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.world.DrbdCommands;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Objects;
 import io.siterecovery.simulator.world.Replica;
@@ -195,7 +195,9 @@ final class Rescuer extends ScheduledActions {
     String site = World.otherThan(target);
     String reasons = ended.at("status", "virtualMachines").toString();
     for (Machine vm : group.machines()) {
-      if (reasons.matches("(?s).*when you run on %s\\S*: virtctl stop %s -n %s.*".formatted(site, vm.name(), vm.namespace()))) {
+      if (reasons.matches(
+          "(?s).*when you run on %s\\S*: virtctl stop %s -n %s.*"
+              .formatted(site, vm.name(), vm.namespace()))) {
         act("user", () -> "stops " + vm + " on " + site, () -> switchVm(site, USER, vm, false));
       }
     }

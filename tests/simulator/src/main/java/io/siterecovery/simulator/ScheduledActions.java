@@ -1,7 +1,7 @@
 package io.siterecovery.simulator;
 
-import io.siterecovery.model.ResourceKind;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;

@@ -168,7 +168,9 @@ class MembershipTest extends GroupScene {
   void a_former_member_is_left_running_at_the_standby_site_unless_its_node_is_dead() {
     ownership = Optional.of(MOVED);
     source.up();
-    assertThat(membership().pending("production", _ -> true).vms()).as("never protected").containsKey("vm");
+    assertThat(membership().pending("production", _ -> true).vms())
+        .as("never protected")
+        .containsKey("vm");
 
     target.fenced(AT_SOURCE);
     assertThat(waitsAt()).contains(SOURCE);

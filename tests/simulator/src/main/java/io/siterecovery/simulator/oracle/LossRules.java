@@ -1,12 +1,12 @@
 package io.siterecovery.simulator.oracle;
 
-import io.siterecovery.simulator.world.Guest;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.world.ApiServer.Change;
 import io.siterecovery.simulator.world.DrbdResource;
 import io.siterecovery.simulator.world.Group;
+import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
@@ -43,7 +43,8 @@ final class LossRules {
    * @param atLeast what the target's best replica lacked then
    * @param dead a guest from before the target's last power cut, which its API server still shows
    */
-  private record Transfer(Machine vm, DrbdResource disk, String to, long head, Missing atLeast, Optional<Guest> dead) {}
+  private record Transfer(
+      Machine vm, DrbdResource disk, String to, long head, Missing atLeast, Optional<Guest> dead) {}
 
   private final Map<String, List<MatchingDisks>> matches = new HashMap<>();
 
@@ -76,7 +77,14 @@ final class LossRules {
     for (Machine vm : machines.stream().filter(m -> truth.isMember(group, m)).toList()) {
       for (String pvc : vm.claims()) {
         DrbdResource disk = truth.knownDisk(vm, pvc);
-        disks.add(new Transfer(vm, disk, to, disk.headAt(from), disk.missingAt(to, from), world.kubeVirt(to).guest(vm).filter(Guest::isOff)));
+        disks.add(
+            new Transfer(
+                vm,
+                disk,
+                to,
+                disk.headAt(from),
+                disk.missingAt(to, from),
+                world.kubeVirt(to).guest(vm).filter(Guest::isOff)));
       }
     }
     transfers.put(failoverUid, disks);

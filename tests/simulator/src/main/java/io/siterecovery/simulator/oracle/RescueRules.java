@@ -309,7 +309,8 @@ public final class RescueRules {
   /** An unreachable site must not delay VMs once this site owns their group. */
   private void startsAtOnce(Group group, Machine machine, long ableSince) {
     // Such a VM has not been transferred. RecoverableVmsRun still applies to it.
-    if (truth.isLeftBehind(group, machine) || (truth.mayNotHaveJoined(group, machine) && !truth.hasJoined(group, machine))) {
+    if (truth.isLeftBehind(group, machine)
+        || (truth.mayNotHaveJoined(group, machine) && !truth.hasJoined(group, machine))) {
       granted.remove(machine);
       return;
     }
@@ -339,7 +340,8 @@ public final class RescueRules {
   private Optional<Excuse> waitsForCutOffVm(Group group) {
     return group.machines().stream()
         .filter(_ -> truth.ownership(group).flatMap(Ownership::lock).isPresent())
-        .filter(vm -> truth.heldAt(group, target) && !truth.isLeftBehind(group, vm) && !obstacles().runs(vm))
+        .filter(vm ->
+            truth.heldAt(group, target) && !truth.isLeftBehind(group, vm) && !obstacles().runs(vm))
         .flatMap(vm -> truth.excuses().survivorsCutOff(vm, target).stream())
         .findFirst();
   }

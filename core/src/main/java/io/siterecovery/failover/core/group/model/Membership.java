@@ -1,10 +1,10 @@
 package io.siterecovery.failover.core.group.model;
 
-import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member.Disk;
 import io.siterecovery.failover.core.group.model.PendingMembers.Wait;
+import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;

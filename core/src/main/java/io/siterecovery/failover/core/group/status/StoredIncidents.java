@@ -103,9 +103,11 @@ record StoredIncidents(GroupObservation observed) {
   }
 
   private Stream<ProtectionGroupStatus> statuses() {
-    return Stream.concat(observed.sites().stream()
-        .flatMap(site -> site.object().stream())
-        .map(GroupObservation.Copy::status), observed.definition().flatMap(GroupObservation.Definition::onlyStatus).stream());
+    return Stream.concat(
+        observed.sites().stream()
+            .flatMap(site -> site.object().stream())
+            .map(GroupObservation.Copy::status),
+        observed.definition().flatMap(GroupObservation.Definition::onlyStatus).stream());
   }
 
   private static Stream<MemberStatus> members(ProtectionGroupStatus status) {
