@@ -127,6 +127,15 @@ class DoubleWritersTest extends GroupScene {
   }
 
   @Test
+  void an_expired_heartbeat_does_not_confirm_it_because_its_age_may_be_unknown() {
+    first.stateSince = NOW.minusSeconds(60);
+    second.stateSince = NOW.minusSeconds(60);
+    second.heardAt = NOW.minusSeconds(4);
+
+    assertThat(finding()).isEmpty();
+  }
+
+  @Test
   void a_late_heartbeat_does_not_withdraw_the_finding() {
     source.status = status();
     second.heardAt = NOW.minusSeconds(5);

@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
+import java.time.Instant;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
@@ -35,8 +36,9 @@ record DoubleWriters(GroupObservation observed) {
   private record Candidate(DoubleWriter writer, boolean isConfirmed) {}
 
   private record Writer(VolumeHandle volume, NodeReport report) {
-    boolean wasAliveAfter(Writer other) {
-      return report.heartbeat() instanceof Heartbeat.Received last
+    /** A heartbeat of unknown age, as after a takeover, counts as expired only for a proof. */
+    boolean wasAliveAfter(Writer other, Instant now) {
+      return report.isCurrentAt(now, Freshness.PROOF) && report.heartbeat() instanceof Heartbeat.Received last
           && !last.appendedAt().isBefore(other.report().stateSince());
     }
   }
@@ -80,7 +82,7 @@ record DoubleWriters(GroupObservation observed) {
       for (Writer other : writers(sites.getLast(), vm, replication)) {
         if (one.volume().equals(other.volume())) {
           isShared = true;
-          isConfirmed |= one.wasAliveAfter(other) && other.wasAliveAfter(one);
+          isConfirmed |= one.wasAliveAfter(other, observed.now()) && other.wasAliveAfter(one, observed.now());
         }
       }
     }
