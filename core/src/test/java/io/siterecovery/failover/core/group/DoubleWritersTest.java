@@ -175,7 +175,17 @@ class DoubleWritersTest extends GroupScene {
     assertThat(preflightInput(true).refused()).as("an emergency").isEmpty();
 
     second.role = Role.SECONDARY;
+    source.down();
     assertThat(preflightInput(false).refused()).isEmpty();
+  }
+
+  @Test
+  void a_group_without_members_does_not_leave_a_site_where_its_vm_runs() {
+    second.role = Role.SECONDARY;
+
+    assertThat(preflightInput(false).refused().orElseThrow().message())
+        .startsWith("no VM has joined the group, so a failover would leave its VMs on cluster1")
+        .contains("VM vm runs on the standby site cluster2");
   }
 
   @ParameterizedTest

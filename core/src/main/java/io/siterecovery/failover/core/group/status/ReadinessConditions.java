@@ -1,5 +1,7 @@
 package io.siterecovery.failover.core.group.status;
 
+import io.siterecovery.failover.core.failover.Observation.Power;
+import io.siterecovery.model.UnprotectedVm;
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.failover.core.definition.SyncProblem;
@@ -156,7 +158,27 @@ record ReadinessConditions(
             SpecReconciliation.condition(observed).map(c -> new Refusal("Contested", c.message())))
         .or(this::fenceNotEnforced)
         .or(this::doubleWriters)
+        .or(this::nothingToMove)
         .or(new TerminatingReplicas(observed)::refusal);
+  }
+
+  /**
+   * A group without members may follow its VMs to the standby site. If one of them also runs at the
+   * active site, nothing would be verified, and the status would then advise stopping that guest.
+   */
+  private Optional<Refusal> nothingToMove() {
+    return observed.restrictions().unjoined().stream()
+        .filter(_ -> !observed.hasMembers())
+        .flatMap(vms -> vms.sites().stream())
+        .filter(site -> observed.activeSite().equals(Optional.of(site.cluster())))
+        .filter(site -> site.members().stream().anyMatch(vm -> vm.power() == Power.UP))
+        .findFirst()
+        .map(site ->
+            new Refusal(
+                "GroupFailed",
+                "no VM has joined the group, so a failover would leave its VMs on " + site.cluster(),
+                "let the VMs join first",
+                observed.restrictions().pending().unprotected().stream().map(UnprotectedVm::message).toList()));
   }
 
   private Optional<Refusal> fenceNotEnforced() {
