@@ -11,6 +11,7 @@ import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.events.cluster.FenceFact;
 import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
+import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.ReachabilityFact;
 import io.siterecovery.events.cluster.VirtualMachineFact;
 import io.siterecovery.failover.ManualTime;
@@ -186,10 +187,24 @@ class StartGuardsTest {
     view.apply(new FactKey("east", vms, "shop", "dns"), vm(true));
     view.apply(
         new FactKey("east", ResourceKind.CONFIG_MAP.qualified(), "shop", ApiGroups.FENCE),
-        new FenceFact(meta(), Map.of("left", "prod/shop.other/1/1")));
+        new FenceFact(
+            meta(),
+            Map.of(
+                "left",
+                "prod/shop.other/1/1",
+                "pvc_left",
+                "prod/shop.other/1/1",
+                "pvc_gone",
+                "prod/shop.other/1/1")));
+    apply(
+        ResourceKind.PERSISTENT_VOLUME_CLAIM,
+        "shop",
+        "left",
+        new PersistentVolumeClaimFact(meta(), null, "pv", "Bound", null, null));
 
     assertThat(reconcile())
-        .contains(new StartGuard(true, Set.of("db", "left"), Set.of("boot-1"), Set.of()));
+        .contains(
+            new StartGuard(true, Set.of("db", "left", "pvc_left"), Set.of("boot-1"), Set.of()));
   }
 
   private static VirtualMachineFact vm(boolean running) {

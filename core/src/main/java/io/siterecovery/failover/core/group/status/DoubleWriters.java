@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group.status;
 
-import java.time.Instant;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Site;
@@ -12,6 +11,7 @@ import io.siterecovery.failover.core.replication.Replication.Heartbeat;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.core.replication.VolumeHandle;
 import io.siterecovery.failover.core.status.DoubleWriter;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,7 +38,8 @@ record DoubleWriters(GroupObservation observed) {
   private record Writer(VolumeHandle volume, NodeReport report) {
     /** A heartbeat of unknown age, as after a takeover, counts as expired only for a proof. */
     boolean wasAliveAfter(Writer other, Instant now) {
-      return report.isCurrentAt(now, Freshness.PROOF) && report.heartbeat() instanceof Heartbeat.Received last
+      return report.isCurrentAt(now, Freshness.PROOF)
+          && report.heartbeat() instanceof Heartbeat.Received last
           && !last.appendedAt().isBefore(other.report().stateSince());
     }
   }
@@ -82,7 +83,8 @@ record DoubleWriters(GroupObservation observed) {
       for (Writer other : writers(sites.getLast(), vm, replication)) {
         if (one.volume().equals(other.volume())) {
           isShared = true;
-          isConfirmed |= one.wasAliveAfter(other, observed.now()) && other.wasAliveAfter(one, observed.now());
+          isConfirmed |=
+              one.wasAliveAfter(other, observed.now()) && other.wasAliveAfter(one, observed.now());
         }
       }
     }

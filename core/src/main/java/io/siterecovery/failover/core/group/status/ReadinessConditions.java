@@ -1,11 +1,10 @@
 package io.siterecovery.failover.core.group.status;
 
-import io.siterecovery.failover.core.failover.Observation.Power;
-import io.siterecovery.model.UnprotectedVm;
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.failover.core.definition.SyncProblem;
 import io.siterecovery.failover.core.definition.SyncResult;
+import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.failover.Readiness;
 import io.siterecovery.failover.core.failover.Refusal;
@@ -23,6 +22,7 @@ import io.siterecovery.failover.core.taint.Taints;
 import io.siterecovery.model.Condition;
 import io.siterecovery.model.ConditionType;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.model.UnprotectedVm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -176,9 +176,12 @@ record ReadinessConditions(
         .map(site ->
             new Refusal(
                 "GroupFailed",
-                "no VM has joined the group, so a failover would leave its VMs on " + site.cluster(),
+                "no VM has joined the group, so a failover would leave its VMs on "
+                    + site.cluster(),
                 "let the VMs join first",
-                observed.restrictions().pending().unprotected().stream().map(UnprotectedVm::message).toList()));
+                observed.restrictions().pending().unprotected().stream()
+                    .map(UnprotectedVm::message)
+                    .toList()));
   }
 
   private Optional<Refusal> fenceNotEnforced() {
