@@ -1,0 +1,20 @@
+package io.siterecovery.failover.core.messages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CutCommandTest {
+
+  private static final String ADVICE =
+      " (to clear this, run on n1: drbdadm disconnect r:n2 && drbdadm connect r:n2)";
+
+  @Test
+  void a_detail_that_is_too_long_loses_its_whole_command() {
+    String problem = "x".repeat(240);
+
+    assertThat(Message.list(List.of(problem + ADVICE))).isEqualTo(problem + "…");
+    assertThat(Message.list(List.of("x" + ADVICE))).isEqualTo("x" + ADVICE);
+  }
+}
