@@ -111,7 +111,7 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
-    verbs: [get, list, create, patch, delete]
+    verbs: [get, list, watch, create, patch, delete]
   # Groups and Failovers, their copies, and their aliases.
   - apiGroups: [siterecovery.trilio.io]
     resources: [protectiongroups, failovers]

@@ -303,7 +303,6 @@ public final class TenantWork {
   private void resync() {
     if (started) {
       resync.schedule(RESYNC_INTERVAL);
-      sites().forEach(policies::repair);
       views.dropCaches();
       Change everything = new Change.Everything();
       views.changed(everything);

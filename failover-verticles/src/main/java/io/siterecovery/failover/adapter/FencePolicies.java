@@ -9,11 +9,14 @@ import io.siterecovery.model.FencePolicy;
 import io.siterecovery.model.FencePolicy.PolicyObject;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.platform.Follower;
 import io.siterecovery.platform.KubernetesApi;
 import io.siterecovery.platform.KubernetesFailure;
 import io.siterecovery.platform.KubernetesFailure.Reason;
 import io.siterecovery.platform.KubernetesJson;
+import io.siterecovery.platform.Selector;
 import io.siterecovery.platform.Tenant;
+import io.siterecovery.platform.Watch;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +84,7 @@ public final class FencePolicies {
 
   /** Installs the {@link ParameterCache} policy if it is missing, and returns its binding's UID. */
   public Future<String> keepCacheRunning(KubernetesApi cluster) {
-    String version = served.getOrDefault(new ClusterId(cluster.name()), VERSIONS.getFirst());
+    String version = version(cluster);
     List<PolicyObject> objects = ParameterCache.objects();
     PolicyObject binding = objects.getLast().at(version);
     return ensure(cluster, objects.getFirst().at(version))
@@ -122,6 +126,22 @@ public final class FencePolicies {
     return installedFor(new ClusterId(cluster.name()))
         .map(locations -> install(cluster, locations))
         .orElseGet(Future::succeededFuture);
+  }
+
+  /** Watches the installed policies and their bindings. */
+  public List<Watch> follow(KubernetesApi cluster, Follower follower) {
+    Selector ours = Selector.labels(ownLabel()).metadata();
+    return Stream.of(ResourceKind.ADMISSION_POLICY, ResourceKind.ADMISSION_POLICY_BINDING)
+        .map(kind -> cluster.follow(kind.at(version(cluster)), null, ours, follower))
+        .toList();
+  }
+
+  private String version(KubernetesApi cluster) {
+    return served.getOrDefault(new ClusterId(cluster.name()), VERSIONS.getFirst());
+  }
+
+  private String ownLabel() {
+    return ApiGroups.DEPLOYMENT_LABEL + "=" + tenant.name();
   }
 
   /** Whether a cluster's API server enforces all of these entries of a namespace's fence now. */
@@ -214,7 +234,7 @@ public final class FencePolicies {
    */
   private Future<List<JsonNode>> present(KubernetesApi cluster, ResourceKind kind, String version) {
     return cluster
-        .list(kind.at(version), null, ApiGroups.DEPLOYMENT_LABEL + "=" + tenant.name())
+        .list(kind.at(version), null, ownLabel())
         .map(found -> found.stream().<JsonNode>map(KubernetesJson::tree).toList());
   }
 

@@ -45,6 +45,11 @@ final class Deployment {
     return leaving || unlisted.releases(namespace);
   }
 
+  boolean isBeingRemoved() {
+    read();
+    return leaving;
+  }
+
   UnlistedNamespaces unlisted() {
     read();
     return unlisted;

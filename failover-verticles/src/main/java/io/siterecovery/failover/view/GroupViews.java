@@ -217,6 +217,11 @@ public final class GroupViews {
         .isPresent();
   }
 
+  /** Whether the deployment is being removed, and nothing blocks that. */
+  public boolean isBeingRemoved() {
+    return deployment.isBeingRemoved();
+  }
+
   /** Whether the deployment is being removed, or is releasing the group's namespace. */
   public boolean leaving(GroupId group) {
     return deployment.leaving(group.namespace());
