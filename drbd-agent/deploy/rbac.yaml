@@ -15,13 +15,6 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, patch]
-  # After a reboot: whether each namespace with groups has a start guard, and has released this boot.
-  - apiGroups: [siterecovery.trilio.io]
-    resources: [protectiongroups]
-    verbs: [list]
-  - apiGroups: [""]
-    resources: [namespaces]
-    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

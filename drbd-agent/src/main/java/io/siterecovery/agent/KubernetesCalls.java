@@ -57,22 +57,6 @@ final class KubernetesCalls {
     }
   }
 
-  /** The agent may not list a collection, or the cluster does not serve it. Retries do not help. */
-  static final class NotListable extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    private final int status;
-
-    NotListable(String message, int status) {
-      super(message);
-      this.status = status;
-    }
-
-    boolean isForbidden() {
-      return status == 403;
-    }
-  }
-
   private final KubernetesAccess access;
   private final Duration timeout;
 
@@ -112,9 +96,6 @@ final class KubernetesCalls {
                   ? ""
                   : "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
       Response response = metadataOnly ? listMetadata(query) : get(query);
-      if (response.status() == 403 || response.status() == 404) {
-        throw new NotListable("GET " + path + " returned " + response.reason(), response.status());
-      }
       if (!response.succeeded() || !response.body().has("items")) {
         throw new IOException("GET " + path + " returned " + response.reason());
       }

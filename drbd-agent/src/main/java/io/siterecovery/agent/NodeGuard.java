@@ -7,7 +7,6 @@ import io.siterecovery.agent.core.NodeReadiness;
 import io.siterecovery.agent.core.NodeReadiness.DesiredState;
 import io.siterecovery.agent.core.NodeReadiness.Warning;
 import io.siterecovery.agent.core.NodeReadiness.WarningReason;
-import io.siterecovery.agent.core.SiteSurvey;
 import io.siterecovery.events.drbd.DrbdResourceState;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,8 +63,6 @@ final class NodeGuard implements AutoCloseable {
      * @param peers whether each is a node of this cluster; empty if that cannot be determined
      */
     record Located(Map<String, Optional<Boolean>> peers) implements Outcome {}
-
-    record Surveyed(SiteSurvey survey) implements Outcome {}
 
     record Failed(String reason) implements Outcome {}
   }
@@ -151,20 +148,14 @@ final class NodeGuard implements AutoCloseable {
             && (desired.primaries().isEmpty() || desired.primaries().equals(done.primaries()));
     // The taint comes before anything else.
     Set<String> unknownPeers = done == null ? Set.of() : readiness.unknownPeers();
-    boolean survey = readiness.needsSurvey(Instant.now());
     if (calling
         || retryPlanned
-        || (same && unsent == null && !askForRelease && unknownPeers.isEmpty() && !survey)) {
+        || (same && unsent == null && !askForRelease && unknownPeers.isEmpty())) {
       return;
     }
     calling = true;
     if (!unknownPeers.isEmpty()) {
       call(() -> locate(unknownPeers), null);
-      return;
-    }
-    // The Node goes first, so that a survey that keeps failing delays no change or release.
-    if (survey && same && !askForRelease) {
-      call(this::survey, null);
       return;
     }
     Warning warning = unsent;
@@ -189,7 +180,7 @@ final class NodeGuard implements AutoCloseable {
     switch (outcome) {
       case Outcome.Done(NodeObject read, DesiredState desired) -> {
         if (done == null) {
-          readiness.nodeRead(read.primaries(), read.hasRebooted(bootId));
+          readiness.nodeRead(read.primaries());
         }
         readiness.release(read.released(bootId, done == null));
         if (done == null || done.tainted() != desired.tainted()) {
@@ -212,11 +203,6 @@ final class NodeGuard implements AutoCloseable {
         readiness.located(peers);
         reconcile();
       }
-      case Outcome.Surveyed(SiteSurvey survey) -> {
-        retry = FIRST_RETRY;
-        readiness.surveyed(survey, Instant.now());
-        reconcile();
-      }
       case Outcome.Failed(String reason) -> {
         if (!reason.equals(lastFailure)) {
           lastFailure = reason;
@@ -235,23 +221,6 @@ final class NodeGuard implements AutoCloseable {
         Duration doubled = retry.multipliedBy(2);
         retry = doubled.compareTo(LAST_RETRY) < 0 ? doubled : LAST_RETRY;
       }
-    }
-  }
-
-  private Outcome survey() {
-    try {
-      return new Outcome.Surveyed(SiteSurveyor.read(kubernetes, bootId));
-    } catch (KubernetesCalls.NotListable e) {
-      // A cluster without the CRDs has no groups. Without permission, nothing is known.
-      return new Outcome.Surveyed(
-          e.isForbidden()
-              ? new SiteSurvey(Set.of(), Set.of("(all; upgrade the agent's role)"))
-              : SiteSurvey.RELEASED);
-    } catch (IOException e) {
-      return new Outcome.Failed(e.getClass().getSimpleName() + ": " + e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new Outcome.Failed("interrupted");
     }
   }
 
@@ -294,7 +263,7 @@ final class NodeGuard implements AutoCloseable {
           return new Outcome.Failed(response.reason());
         }
         NodeObject read = new NodeObject(response.body());
-        var patch = read.patch(desired, bootId, isFirstRead);
+        var patch = read.patch(desired, bootId);
         if (patch.isPresent()) {
           response = api.patch("/api/v1/nodes/" + node, patch.get());
         }
@@ -356,7 +325,6 @@ final class NodeGuard implements AutoCloseable {
     return switch (matter) {
       case OPENED -> "DRBDNotConnected";
       case PEERS_UNSEEN -> "DRBDPeersUnseen";
-      case UNCONFIRMED -> "ActiveSiteUnconfirmed";
     };
   }
 
@@ -380,9 +348,6 @@ final class NodeGuard implements AutoCloseable {
                   resources,
                   release,
                   String.join(",", new TreeSet<>(warning.reasons().keySet())));
-      case UNCONFIRMED ->
-          "Keeping taint %s until the control plane confirms that the protected VMs of these namespaces have not failed over: %s. If it is down, stop the VMs here that run at the other site, then run: %s'*' --overwrite"
-              .formatted(NodeObject.TAINT, resources, release);
     };
   }
 }

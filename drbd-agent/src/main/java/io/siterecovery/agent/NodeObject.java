@@ -19,9 +19,6 @@ record NodeObject(JsonNode json) {
   static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
   static final String RELEASE = "siterecovery.trilio.io/drbd-release";
 
-  /** The boot ID of the node when the agent last removed the taint. */
-  static final String UNTAINTED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
-
   private static final String NO_SCHEDULE = "NoSchedule";
 
   /** The resources that were Primary here, according to the agent's previous run. */
@@ -30,26 +27,20 @@ record NodeObject(JsonNode json) {
   }
 
   /**
-   * The resources that a user has released; {@code *} for the whole node.
+   * The resources that a user has released; {@code *} for all.
    *
    * @param isFirstRead whether the value may be older than this boot, so that it counts only if it
    *     names the boot
    */
   Set<String> released(String bootId, boolean isFirstRead) {
-    if (!bootId.isEmpty() && annotation(RELEASE).contains(bootId)) {
+    if (releasesBoot(bootId)) {
       return Set.of("*");
     }
     return isFirstRead ? Set.of() : names(annotation(RELEASE));
   }
 
-  /**
-   * Whether the node has rebooted since the taint was last removed. False if no boot ID is
-   * recorded.
-   */
-  boolean hasRebooted(String bootId) {
-    return !bootId.isEmpty()
-        && !annotation(UNTAINTED_BOOT).isEmpty()
-        && !annotation(UNTAINTED_BOOT).equals(bootId);
+  private boolean releasesBoot(String bootId) {
+    return !bootId.isEmpty() && annotation(RELEASE).contains(bootId);
   }
 
   String uid() {
@@ -61,10 +52,10 @@ record NodeObject(JsonNode json) {
   }
 
   /**
-   * The JSON patch for the desired state; empty if nothing has to change. A release of the whole
-   * node becomes the boot ID, which the start guard accepts. Any other release is removed.
+   * The JSON patch for the desired state; empty if nothing has to change. A release of this boot
+   * stays, because the start guard reads it. Any other release is removed.
    */
-  Optional<ArrayNode> patch(DesiredState desired, String bootId, boolean isFirstRead) {
+  Optional<ArrayNode> patch(DesiredState desired, String bootId) {
     ArrayNode operations = JsonNodeFactory.instance.arrayNode();
     operation(operations, "test", "/metadata/resourceVersion")
         .set("value", json.at("/metadata/resourceVersion"));
@@ -73,11 +64,7 @@ record NodeObject(JsonNode json) {
     }
     ObjectNode annotations = annotations();
     desired.primaries().ifPresent(names -> annotate(annotations, PRIMARIES, names));
-    if (!desired.tainted() && !bootId.isEmpty()) {
-      annotations.put(UNTAINTED_BOOT, bootId);
-    }
-    boolean isReleased = !bootId.isEmpty() && released(bootId, isFirstRead).contains("*");
-    annotate(annotations, RELEASE, isReleased ? Set.of(bootId) : Set.of());
+    annotate(annotations, RELEASE, releasesBoot(bootId) ? Set.of(bootId) : Set.of());
     if (!annotations.equals(annotations())) {
       operation(operations, "add", "/metadata/annotations").set("value", annotations);
     }

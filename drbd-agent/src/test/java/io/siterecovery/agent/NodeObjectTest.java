@@ -23,7 +23,7 @@ class NodeObjectTest {
   void a_node_without_taints_is_closed_with_one_of_ours() throws JsonProcessingException {
     NodeObject node = node("{}", "{}");
     assertPatch(
-        node.patch(UNKNOWN, "", false),
+        node.patch(UNKNOWN, ""),
         """
         [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
          {"op": "add", "path": "/spec/taints", "value":
@@ -46,7 +46,7 @@ class NodeObjectTest {
             """);
     assertThat(node.tainted()).isTrue();
     assertPatch(
-        node.patch(open(), "", false),
+        node.patch(open(), ""),
         """
         [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
          {"op": "add", "path": "/spec/taints", "value": [
@@ -61,7 +61,7 @@ class NodeObjectTest {
   void an_unchanged_node_is_not_patched() throws JsonProcessingException {
     NodeObject node =
         node("{\"annotations\": {\"siterecovery.trilio.io/drbd-primaries\": \"r0\"}}", "{}");
-    assertThat(node.patch(open("r0"), "", false)).isEmpty();
+    assertThat(node.patch(open("r0"), "")).isEmpty();
   }
 
   @Test
@@ -69,22 +69,20 @@ class NodeObjectTest {
     NodeObject node =
         node(
             """
-            {"annotations": {"siterecovery.trilio.io/drbd-primaries": "r0, r1,",
-                             "siterecovery.trilio.io/drbd-opened-boot": "boot-1"}}
+            {"annotations": {"siterecovery.trilio.io/drbd-primaries": "r0, r1,"}}
             """,
             """
             {"taints": [{"key": "siterecovery.trilio.io/not-ready", "effect": "NoSchedule"}]}
             """);
     assertThat(node.primaries()).containsExactly("r0", "r1");
-    assertThat(node.hasRebooted("boot-2")).isTrue();
-    assertThat(node.patch(UNKNOWN, "boot-2", true)).isEmpty();
+    assertThat(node.patch(UNKNOWN, "boot-2")).isEmpty();
   }
 
   @Test
   void the_memory_is_an_annotation_beside_those_of_others() throws JsonProcessingException {
     NodeObject node = node("{\"annotations\": {\"a\": \"b\"}}", "{}");
     assertPatch(
-        node.patch(open("r0"), "", false),
+        node.patch(open("r0"), ""),
         """
         [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
          {"op": "add", "path": "/metadata/annotations", "value":
@@ -93,17 +91,15 @@ class NodeObjectTest {
   }
 
   @Test
-  void a_release_of_the_whole_node_becomes_its_boot_id() throws JsonProcessingException {
+  void a_release_of_this_boot_stays() throws JsonProcessingException {
     String expected =
         """
         [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
          {"op": "add", "path": "/metadata/annotations", "value":
             {"siterecovery.trilio.io/drbd-release": "boot-2"}}]
         """;
-    assertThat(released("*").released("boot-2", false)).containsExactly("*");
-    assertPatch(released("*").patch(UNKNOWN, "boot-2", false), expected);
     assertThat(released("boot-7 boot-2").released("boot-2", true)).containsExactly("*");
-    assertPatch(released("boot-7 boot-2").patch(UNKNOWN, "boot-2", true), expected);
+    assertPatch(released("boot-7 boot-2").patch(UNKNOWN, "boot-2"), expected);
   }
 
   @Test
@@ -112,7 +108,7 @@ class NodeObjectTest {
     for (String stale : List.of("*", "r0,r7", "boot-1")) {
       assertThat(released(stale).released("boot-2", true)).isEmpty();
       assertPatch(
-          released(stale).patch(UNKNOWN, "boot-2", true),
+          released(stale).patch(UNKNOWN, "boot-2"),
           """
           [{"op": "test", "path": "/metadata/resourceVersion", "value": "7"},
            {"op": "add", "path": "/metadata/annotations", "value": {}}]

@@ -14,12 +14,11 @@ import java.util.stream.Stream;
  * What a deployment has confirmed about a namespace of a site, stored on that Namespace. {@link
  * StartGuardPolicy} lets a protected VM start only while every node runs a released boot.
  *
- * @param enforced whether the cluster has that policy; without it, node agents keep their taint
  * @param vms the protected VMs and their PVCs, as {@link FenceEntries}
  * @param boots the boot IDs after which the owner of each VM was checked
  * @param held those for which that check has not passed yet
  */
-public record StartGuard(boolean enforced, Set<String> vms, Set<String> boots, Set<String> held) {
+public record StartGuard(Set<String> vms, Set<String> boots, Set<String> held) {
 
   /** Stands for all VMs and PVCs of the namespace, in place of a list that is too long. */
   public static final String ALL = "*";
@@ -40,7 +39,7 @@ public record StartGuard(boolean enforced, Set<String> vms, Set<String> boots, S
     return length > MAX_LIST_LENGTH ? Set.of(ALL) : Set.copyOf(names);
   }
 
-  /** The label of a guarded Namespace: {@code policy} if it is enforced, else {@code taint}. */
+  /** The label of a guarded Namespace. Only its presence counts. */
   public static String label(String deployment) {
     return "start-guard" + DOMAIN + deployment;
   }
@@ -64,7 +63,6 @@ public record StartGuard(boolean enforced, Set<String> vms, Set<String> boots, S
     return label.isTextual()
         ? Optional.of(
             new StartGuard(
-                label.asText().equals("policy"),
                 names(annotations.path(vmsKey(deployment))),
                 names(annotations.path(bootsKey(deployment))),
                 names(annotations.path(heldKey(deployment)))))
@@ -74,7 +72,7 @@ public record StartGuard(boolean enforced, Set<String> vms, Set<String> boots, S
   /** The merge patch that stores this guard on a Namespace. */
   public ObjectNode patch(String deployment) {
     ObjectNode patch = removal(deployment);
-    patch.withObject("/metadata/labels").put(label(deployment), enforced ? "policy" : "taint");
+    patch.withObject("/metadata/labels").put(label(deployment), "policy");
     ObjectNode annotations = patch.withObject("/metadata/annotations");
     put(annotations, vmsKey(deployment), vms);
     put(annotations, bootsKey(deployment), boots);

@@ -16,8 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DirectReleaseTest {
-  private static final StartGuard GUARD =
-      new StartGuard(true, Set.of("vm"), Set.of("old"), Set.of());
+  private static final StartGuard GUARD = new StartGuard(Set.of("vm"), Set.of("old"), Set.of());
 
   /**
    * A site is {@code <state> <epoch>}, and an ownership {@code <site> <epoch>}; - is unreachable.

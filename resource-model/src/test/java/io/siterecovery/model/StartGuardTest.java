@@ -11,7 +11,7 @@ class StartGuardTest {
 
   @Test
   void each_deployment_reads_only_its_own_guard() {
-    StartGuard guard = new StartGuard(true, Set.of("web", "db"), Set.of("b1"), Set.of());
+    StartGuard guard = new StartGuard(Set.of("web", "db"), Set.of("b1"), Set.of());
     var namespace = guard.patch("prod");
     assertThat(
             namespace
@@ -26,7 +26,7 @@ class StartGuardTest {
   void a_list_that_exceeds_the_size_limit_covers_every_vm() {
     Set<String> many =
         IntStream.range(0, 10_000).mapToObj(i -> "a-rather-long-name-" + i).collect(toSet());
-    StartGuard guard = new StartGuard(true, many, Set.of("b1"), many);
+    StartGuard guard = new StartGuard(many, Set.of("b1"), many);
     assertThat(guard.patch("prod").toString()).hasSizeLessThan(1024);
     assertThat(guard.covers(many)).isTrue();
     assertThat(guard.holds("a-rather-long-name-7")).isTrue();

@@ -20,16 +20,12 @@ import org.jspecify.annotations.Nullable;
  * Decides how long a node stays tainted against new pods after it starts.
  *
  * <p>The taint is removed when every resource is Connected, or with a warning after a timeout. It
- * stays longer for {@link FormerPrimaries}, and after a reboot where it has to stand in for the
- * start guard.
+ * stays longer for {@link FormerPrimaries}.
  */
 public final class NodeReadiness {
 
   /** If no new resource appears for this long, the list of resources is considered complete. */
   static final Duration SETTLED = Duration.ofSeconds(10);
-
-  /** Also longer than a new admission policy needs to take effect. */
-  private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(5);
 
   /**
    * The desired state of the node.
@@ -47,15 +43,13 @@ public final class NodeReadiness {
     /** The taint is removed although some resources are not connected. */
     OPENED,
     /** The taint stays because former Primaries may have newer data on other nodes. */
-    PEERS_UNSEEN,
-    /** The taint stays because no start guard holds back VMs that may have failed over. */
-    UNCONFIRMED
+    PEERS_UNSEEN
   }
 
   /**
    * A warning about the taint.
    *
-   * @param reasons by resource, or for {@code UNCONFIRMED} by namespace
+   * @param reasons by resource
    */
   public record Warning(WarningReason kind, Map<String, String> reasons) {
     public Warning {
@@ -68,16 +62,11 @@ public final class NodeReadiness {
   private final FormerPrimaries former = new FormerPrimaries();
   private final Set<String> warnedOf = new TreeSet<>();
   private @Nullable Set<String> expected;
-  private @Nullable SiteSurvey survey;
-  private Instant surveyedAt = Instant.EPOCH;
-  private Set<String> unguarded = Set.of();
   private Set<String> primaries = Set.of();
   private Map<String, String> unconnected = Map.of();
   private Set<String> present = Set.of();
   private Instant appeared;
   private boolean nodeIsKnown;
-  private boolean rebooted;
-  private boolean releasedByUser;
   private boolean complete;
   private boolean moduleIsMissing;
   private boolean open;
@@ -92,41 +81,20 @@ public final class NodeReadiness {
    * Takes in what a previous run of the agent stored on the Node.
    *
    * @param formerPrimaries resources that were Primary on this node
-   * @param hasRebooted whether the node has booted since the taint was last removed
    */
-  public void nodeRead(Set<String> formerPrimaries, boolean hasRebooted) {
+  public void nodeRead(Set<String> formerPrimaries) {
     former.remember(formerPrimaries);
-    rebooted = hasRebooted;
     nodeIsKnown = true;
   }
 
-  /** Takes in the resources that a user has released; {@code *} releases the whole node. */
+  /** Takes in the resources that a user has released; {@code *} stands for all. */
   public void release(Set<String> resources) {
-    releasedByUser |= resources.contains("*");
-    former.release(releasedByUser ? former.uncleared() : resources);
+    former.release(resources.contains("*") ? former.uncleared() : resources);
   }
 
-  /** Whether anything waits for this node that a user could release. */
+  /** Whether the taint waits for resources that a user could release. */
   public boolean awaitsRelease() {
-    return !releasedByUser && (isGuardPending() || (!open && !former.held().isEmpty()));
-  }
-
-  public boolean needsSurvey(Instant now) {
-    return !releasedByUser && isGuardPending() && !now.isBefore(surveyedAt.plus(SURVEY_INTERVAL));
-  }
-
-  private boolean isGuardPending() {
-    return nodeIsKnown && !SiteSurvey.RELEASED.equals(survey);
-  }
-
-  /** The taint hands a namespace over to a new guard only at the second survey that shows it. */
-  public void surveyed(SiteSurvey latest, Instant now) {
-    Set<String> names = new TreeSet<>(latest.guarded());
-    names.retainAll(survey == null ? Set.of() : survey.unguarded());
-    names.addAll(latest.unguarded());
-    unguarded = names;
-    survey = latest;
-    surveyedAt = now;
+    return !open && !former.held().isEmpty();
   }
 
   /** Peers whose cluster is not known yet. */
@@ -203,7 +171,7 @@ public final class NodeReadiness {
   public DesiredState decide(Instant now) {
     boolean overdue = !now.isBefore(started.plus(limit));
     Optional<Warning> warning = Optional.empty();
-    if (!open && nodeIsKnown && (survey != null || !needsGuard())) {
+    if (!open && nodeIsKnown) {
       Optional<Warning> hold = hold();
       Map<String, String> waiting = waiting();
       boolean ready = waiting.isEmpty() && (hasNoDrbd() || everythingIsThere(now));
@@ -222,17 +190,9 @@ public final class NodeReadiness {
         !open, nodeIsKnown && complete ? Optional.of(memory) : Optional.empty(), warning);
   }
 
-  private boolean needsGuard() {
-    return rebooted && !releasedByUser;
-  }
-
   /** What keeps the taint beyond the timeout. */
   private Optional<Warning> hold() {
     Map<String, String> reasons = new TreeMap<>();
-    if (needsGuard() && !unguarded.isEmpty()) {
-      unguarded.forEach(namespace -> reasons.put(namespace, "no start guard is enforced"));
-      return Optional.of(new Warning(WarningReason.UNCONFIRMED, reasons));
-    }
     former.held().forEach(name -> reasons.put(name, unconnected.getOrDefault(name, "")));
     return reasons.isEmpty()
         ? Optional.empty()

@@ -31,9 +31,6 @@ class NodeReadinessTest {
   private static final ConnectionState CONNECTED = ConnectionState.CONNECTED;
   private static final ConnectionState CONNECTING = ConnectionState.CONNECTING;
 
-  private static final SiteSurvey GUARDED = new SiteSurvey(Set.of("shop"), Set.of());
-  private static final SiteSurvey UNGUARDED = new SiteSurvey(Set.of(), Set.of("shop"));
-
   private ReplicationState replication = ReplicationState.ESTABLISHED;
   private final NodeReadiness node = new NodeReadiness(T, Duration.ofMinutes(2));
 
@@ -79,7 +76,7 @@ class NodeReadinessTest {
 
   @Test
   void without_a_memory_of_what_was_there_it_waits_until_nothing_appears_any_more() {
-    node.nodeRead(Set.of(), false);
+    node.nodeRead(Set.of());
     look(T, state("r0", SECONDARY, CONNECTED));
     assertThat(node.decide(T).tainted()).isTrue();
     look(T.plusSeconds(9), state("r0", SECONDARY, CONNECTED), state("r1", SECONDARY, CONNECTED));
@@ -107,7 +104,7 @@ class NodeReadinessTest {
   /** Satellites of LINSTOR do not run on every node, and only they load the module. */
   @Test
   void a_node_that_never_had_drbd_opens_at_once() {
-    node.nodeRead(Set.of(), false);
+    node.nodeRead(Set.of());
     node.moduleIsMissing(true);
     node.observe(false, List.of(), T);
     assertThat(node.decide(T).tainted()).as("its past is not known yet").isTrue();
@@ -233,7 +230,7 @@ class NodeReadinessTest {
 
   @Test
   void the_only_replica_of_a_site_keeps_no_taint_while_the_other_site_is_down() {
-    node.nodeRead(Set.of("r0"), false);
+    node.nodeRead(Set.of("r0"));
     look(T, state("r0", SECONDARY, CONNECTING));
     assertThat(node.unknownPeers()).containsExactly("bravo");
     node.located(Map.of("bravo", Optional.empty()));
@@ -243,60 +240,9 @@ class NodeReadinessTest {
     assertThat(node.decide(LIMIT).tainted()).isFalse();
   }
 
-  @Test
-  void vms_that_the_start_guard_holds_keep_no_taint() {
-    reboot();
-    assertThat(node.decide(LIMIT).tainted()).as("before the survey").isTrue();
-    node.surveyed(GUARDED, T);
-    assertThat(node.decide(T).tainted()).isFalse();
-    assertThat(node.awaitsRelease()).as("a user can still release them").isTrue();
-    assertThat(node.needsSurvey(T)).isFalse();
-    assertThat(node.needsSurvey(LIMIT)).isTrue();
-    node.surveyed(SiteSurvey.RELEASED, LIMIT);
-    assertThat(node.awaitsRelease()).isFalse();
-    assertThat(node.needsSurvey(LIMIT.plusSeconds(3600))).isFalse();
-  }
-
-  @Test
-  void after_a_reboot_the_taint_replaces_a_missing_guard_until_one_is_in_effect() {
-    reboot();
-    node.surveyed(UNGUARDED, T);
-    DesiredState waiting = node.decide(T.plus(Duration.ofDays(30)));
-    assertThat(waiting.tainted()).isTrue();
-    assertThat(waiting.warning().orElseThrow().kind()).isEqualTo(WarningReason.UNCONFIRMED);
-    node.surveyed(GUARDED, LIMIT);
-    assertThat(node.decide(LIMIT).tainted()).as("the policy may be too new").isTrue();
-    node.surveyed(GUARDED, LIMIT.plusSeconds(5));
-    assertThat(node.decide(LIMIT).tainted()).isFalse();
-  }
-
-  @Test
-  void without_a_guard_only_the_release_of_the_whole_node_removes_the_taint() {
-    reboot();
-    node.surveyed(UNGUARDED, T);
-    node.release(Set.of("r0"));
-    assertThat(node.decide(LIMIT).tainted()).isTrue();
-    node.release(Set.of("*"));
-    assertThat(node.decide(LIMIT).tainted()).isFalse();
-  }
-
-  @Test
-  void an_agent_that_restarts_without_a_reboot_does_not_wait_for_a_guard() {
-    begin(Set.of(), "r0");
-    look(T, state("r0", SECONDARY, CONNECTED));
-    node.surveyed(UNGUARDED, T);
-    assertThat(node.decide(T).tainted()).isFalse();
-  }
-
-  private void reboot() {
-    node.nodeRead(Set.of(), true);
-    node.expect(Set.of("r0"));
-    look(T, state("r0", SECONDARY, CONNECTED));
-  }
-
   /** The peer bravo is another node of this site. */
   private void begin(Set<String> primaries, String... expected) {
-    node.nodeRead(primaries, false);
+    node.nodeRead(primaries);
     node.expect(Set.of(expected));
     node.located(Map.of("bravo", Optional.of(true)));
   }

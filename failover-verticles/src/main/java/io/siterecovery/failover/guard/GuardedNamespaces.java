@@ -150,8 +150,7 @@ final class GuardedNamespaces {
         .addKeyValue("cluster", cluster.name())
         .addKeyValue("namespace", namespace)
         .addKeyValue("reason", String.valueOf(e.getMessage()))
-        .log(
-            "cannot update the start guard, so VMs need a manual release after a reboot; apply rbac-workload.yaml");
+        .log("cannot update the start guard");
   }
 
   private void store(GenericKubernetesResource namespace) {

@@ -108,9 +108,7 @@ public final class OutageReleases {
               other.map(all -> all.get(name)),
               ownerships.map(
                   all -> all.stream().filter(one -> one.namespace().equals(name)).toList()));
-      StartGuard next =
-          new StartGuard(
-              guard.enforced(), guard.vms(), boots, release.holds(guard, boots).keySet());
+      StartGuard next = new StartGuard(guard.vms(), boots, release.holds(guard, boots).keySet());
       if (!next.equals(guard) && !runtime.isClosed()) {
         LOG.atInfo()
             .addKeyValue("tenant", runtime.tenant())

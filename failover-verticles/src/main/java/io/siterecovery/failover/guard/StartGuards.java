@@ -9,6 +9,7 @@ import io.siterecovery.failover.capability.Capability;
 import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.guard.BootRelease;
+import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.runtime.ReconcileQueue;
@@ -69,8 +70,8 @@ import org.slf4j.LoggerFactory;
  * the order right:
  *
  * <ul>
- *   <li>A group gets no active site, and so cannot fail over, until each site guards its VMs or
- *       cannot do so ({@link #covering}). After the loss of a site it would be too late.
+ *   <li>A group gets no active site, and so cannot fail over, until each reachable site guards its
+ *       VMs ({@link #covering}). After the loss of a site it would be too late.
  *   <li>The view's ownerships may be older than a failover, so they are read again for each new
  *       boot ({@code bootsBeforeRead}).
  *   <li>The view's VMs may date from before the outage, so the site's API server has to confirm
@@ -130,11 +131,11 @@ public final class StartGuards implements Capability {
   }
 
   /**
-   * Completes once each site guards the group's VMs, or cannot do so. Until then the group gets no
-   * active site and is not synced, so that it cannot fail over.
+   * Completes once each reachable site guards the group's VMs. Until then the group gets no active
+   * site and is not synced, so that it cannot fail over.
    *
-   * @return false while a site's policies are being installed or the quorum cluster is unreachable;
-   *     all groups are enqueued after that
+   * @return false while a site's policies are being installed, the quorum cluster is unreachable,
+   *     or a site refuses the guard; all groups are enqueued after that
    */
   public Future<Boolean> covering(GroupId group) {
     List<ClusterId> uncovered =
@@ -144,7 +145,7 @@ public final class StartGuards implements Capability {
       return Future.succeededFuture(false);
     }
     return Future.all(uncovered.stream().map(site -> afterNextPass(site, group)).toList())
-        .map(true);
+        .map(_ -> uncovered.stream().noneMatch(site -> at(site).isRefused(group.namespace())));
   }
 
   private boolean awaitsPolicies(ClusterId site) {
@@ -152,11 +153,10 @@ public final class StartGuards implements Capability {
   }
 
   private boolean covers(ClusterId site, GroupId group) {
-    return at(site).isRefused(group.namespace())
-        || at(site)
-            .of(group.namespace())
-            .filter(guard -> guard.covers(views.guardedVms(group)))
-            .isPresent();
+    return at(site)
+        .of(group.namespace())
+        .filter(guard -> guard.covers(views.guardedVms(group)))
+        .isPresent();
   }
 
   private Future<Void> afterNextPass(ClusterId site, GroupId group) {
@@ -254,6 +254,10 @@ public final class StartGuards implements Capability {
       writes.add(update(site, namespace, released, isBehind));
     }
     await(Future.join(writes));
+    boolean isRefused = groups.keySet().stream().anyMatch(guards::isRefused);
+    if (services.view().siteWarning(site, OutageMessages.guardRefused(site), isRefused)) {
+      services.everythingChanged().run();
+    }
     // A view that catches up triggers the next pass.
     return mayRelease || !hasNewBoot
         ? Optional.empty()
@@ -347,18 +351,12 @@ public final class StartGuards implements Capability {
         mustBeOff.addAll(release.mustBeOff());
       }
     }
-    boolean enforced =
-        services
-            .policies()
-            .isInstalled(site)
-            .or(() -> stored.map(StartGuard::enforced))
-            .orElse(false);
     Set<String> released = sameBoots.map(StartGuard::boots).orElse(boots);
     return guards
         .alive(namespace, mustBeOff)
         .compose(alive -> {
           held.addAll(alive);
-          Optional<StartGuard> next = Optional.of(new StartGuard(enforced, vms, released, held));
+          Optional<StartGuard> next = Optional.of(new StartGuard(vms, released, held));
           services.view().applyHeldVms(site.name(), namespace, held);
           return next.equals(stored) ? Future.succeededFuture() : write(site, namespace, next);
         });

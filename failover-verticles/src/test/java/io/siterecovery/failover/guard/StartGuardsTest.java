@@ -21,6 +21,7 @@ import io.siterecovery.failover.capability.ChangeBatch;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.Decisions;
 import io.siterecovery.failover.core.guard.BootRelease;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
@@ -106,11 +107,15 @@ class StartGuardsTest {
   }
 
   @Test
-  void a_role_of_the_last_release_does_not_stop_the_sync() {
+  void a_refused_guard_covers_no_group_and_is_reported() {
     refusal = KubernetesFailure.Reason.FORBIDDEN;
     Future<Boolean> covered = guards.covering(GROUP);
     time.pass(Duration.ZERO);
-    assertThat(covered.result()).isTrue();
+    assertThat(covered.result()).isFalse();
+    assertThat(view.siteWarnings(new ClusterId("west")))
+        .singleElement()
+        .asString()
+        .contains("start guard");
     assertThat(reconcile()).isEmpty();
     assertThat(calls).as("it is not asked again at once").isEmpty();
   }
@@ -203,8 +208,7 @@ class StartGuardsTest {
         new PersistentVolumeClaimFact(meta(), null, "pv", "Bound", null, null));
 
     assertThat(reconcile())
-        .contains(
-            new StartGuard(true, Set.of("db", "left", "pvc_left"), Set.of("boot-1"), Set.of()));
+        .contains(new StartGuard(Set.of("db", "left", "pvc_left"), Set.of("boot-1"), Set.of()));
   }
 
   private static VirtualMachineFact vm(boolean running) {
@@ -220,7 +224,7 @@ class StartGuardsTest {
   }
 
   private static StartGuard guard(String boot, Set<String> held) {
-    return new StartGuard(true, DB, Set.of(boot), held);
+    return new StartGuard(DB, Set.of(boot), held);
   }
 
   private Optional<StartGuard> reconcile() {

@@ -102,7 +102,7 @@ public final class ReleaseCommand implements Callable<Integer> {
     StartGuard guard = closed.guard();
     Map<String, Hold> holds = evidence.holds(guard, closed.boots());
     holds.values().removeIf(hold -> force && hold.unverified());
-    StartGuard next = new StartGuard(guard.enforced(), guard.vms(), closed.boots(), holds.keySet());
+    StartGuard next = new StartGuard(guard.vms(), closed.boots(), holds.keySet());
     if (!dryRun && !next.equals(guard)) {
       store(site, closed, next);
     }

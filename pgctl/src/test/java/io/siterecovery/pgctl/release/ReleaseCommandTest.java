@@ -24,8 +24,7 @@ class ReleaseCommandTest {
     clusters = new FakeClusters(folder);
     clusters.down.add("three");
     clusters.put("one", ResourceKind.NODE, "n1", "status: {nodeInfo: {bootID: new}}");
-    String guard =
-        new StartGuard(true, Set.of("web"), Set.of("old"), Set.of()).patch("prod").toString();
+    String guard = new StartGuard(Set.of("web"), Set.of("old"), Set.of()).patch("prod").toString();
     for (String site : List.of("one", "two")) {
       clusters.put(site, ResourceKind.NAMESPACE, "shop", guard);
     }

@@ -13,7 +13,6 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.siterecovery.agent.AgentConfig;
 import io.siterecovery.agent.DrbdAgent;
 import io.siterecovery.agent.KubernetesAccess;
-import io.siterecovery.model.StartGuard;
 import io.siterecovery.sandbox.kubernetes.faults.Fault;
 import io.siterecovery.sandbox.kubernetes.faults.Faults;
 import java.io.IOException;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,8 +38,6 @@ class StartupTaintIT {
 
   private static final String NOT_READY = "siterecovery.trilio.io/not-ready";
   private static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
-  private static final String RELEASE = "siterecovery.trilio.io/drbd-release";
-  private static final String OPENED_BOOT = "siterecovery.trilio.io/drbd-opened-boot";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -58,7 +54,6 @@ class StartupTaintIT {
 
   @TempDir private Path child;
   private String name;
-  private String boot = "first";
   private KubernetesAccess access;
   private Optional<DrbdAgent> agent = Optional.empty();
 
@@ -67,10 +62,6 @@ class StartupTaintIT {
     cluster = new AgentCluster(shared);
     admin = cluster.admin;
     cluster.addNode("bravo");
-    try (var crd =
-        Files.newInputStream(Path.of("../resource-model/crds/protection-group-crd.yaml"))) {
-      admin.load(crd).create();
-    }
   }
 
   @AfterAll
@@ -213,49 +204,6 @@ class StartupTaintIT {
     assertThat(taints()).doesNotContain(NOT_READY);
   }
 
-  @Test
-  void after_a_reboot_it_replaces_a_start_guard_that_is_not_enforced() throws IOException {
-    Files.writeString(child.resolve("dump"), "exists -\n");
-    start(Duration.ofSeconds(1));
-    await().atMost(TIMEOUT).until(() -> "first".equals(annotation(OPENED_BOOT)));
-
-    guard(false, "first");
-    reboot("second");
-    await()
-        .atMost(TIMEOUT)
-        .until(
-            () -> events().stream().anyMatch(e -> e.getReason().equals("ActiveSiteUnconfirmed")));
-    assertThat(taints()).contains(NOT_READY);
-    guard(false, "second");
-    await().atMost(TIMEOUT).until(() -> "second".equals(annotation(OPENED_BOOT)));
-
-    reboot("third");
-    awaitTainted(true);
-    annotate(RELEASE, "*");
-    await().atMost(TIMEOUT).until(() -> "third".equals(annotation(OPENED_BOOT)));
-    assertThat(annotation(RELEASE)).as("what the policy accepts").isEqualTo("third");
-
-    guard(true, "second");
-    reboot("fourth");
-    await().atMost(TIMEOUT).until(() -> "fourth".equals(annotation(OPENED_BOOT)));
-    assertThat(annotation(RELEASE)).as("a release lasts for one boot").isEmpty();
-    assertThat(taints()).doesNotContain(NOT_READY);
-  }
-
-  private static void guard(boolean enforced, String releasedBoot) {
-    StartGuard guard = new StartGuard(enforced, Set.of("db"), Set.of(releasedBoot), Set.of());
-    admin
-        .namespaces()
-        .withName("default")
-        .patch(PatchContext.of(PatchType.JSON_MERGE), guard.patch("prod").toString());
-  }
-
-  private void reboot(String id) {
-    agent.ifPresent(DrbdAgent::close);
-    boot = id;
-    start(Duration.ofSeconds(1));
-  }
-
   private void start(Duration limit) {
     DrbdAgent starting =
         new DrbdAgent(
@@ -268,7 +216,7 @@ class StartupTaintIT {
                         child.toString()),
                     cluster.kafka.adminProperties())
                 .in(access, limit, AgentConfig.GONE_AFTER)
-                .inBoot(boot));
+                .inBoot("first"));
     agent = Optional.of(starting);
     starting.start();
   }

@@ -127,15 +127,7 @@ final class Operators extends ScheduledActions {
 
   /** After the last fault, a user repairs until nothing is left to do. */
   void repairUntilQuiet() {
-    ManualReleases releases = new ManualReleases(world, trace, USER);
-    again(
-        10,
-        200,
-        () -> {
-          releases.run();
-          repair();
-        },
-        () -> true);
+    again(10, 200, this::repair, () -> true);
   }
 
   private void requestEmergency(Group group, String target, boolean force) {

@@ -104,9 +104,6 @@ final class Rescuer extends ScheduledActions {
             runPrintedCommands(f);
           }
           rescheduleVm(f);
-          if (f.text("status", "message").contains("kubectl describe node ")) {
-            new ManualReleases(world, trace, USER).run();
-          }
         });
     Optional<Stored> failover = Optional.ofNullable(last.get(group)).flatMap(key -> find(key));
     if (failover.isPresent() && failover.get().text("status", "state").isEmpty()) {

@@ -181,7 +181,7 @@ record StartGuardRows(Target target, String namespace) {
   private void guard(Set<String> boots, Set<String> held) throws Exception {
     patch(
         "/api/v1/namespaces/" + namespace,
-        new StartGuard(true, PROTECTED, boots, held).patch(namespace).toString());
+        new StartGuard(PROTECTED, boots, held).patch(namespace).toString());
   }
 
   private void boot(String node, String id) throws Exception {

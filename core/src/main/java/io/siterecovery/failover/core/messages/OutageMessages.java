@@ -50,6 +50,11 @@ public final class OutageMessages {
         .formatted(site);
   }
 
+  public static String guardRefused(ClusterId site) {
+    return "%s does not let the control plane write the start guard to a Namespace, so no VM joins a group there, and a VM that has failed over can start again when the site returns. Apply deploy/rbac-workload.yaml on %1$s. The control plane's log has the API server's message"
+        .formatted(site);
+  }
+
   public static String fenceNotEnforced(ClusterId site) {
     return ("%s does not enforce the fence, so a VM or a pod can open a disk there while the other site writes to it."
             + " If pgctl status names no other cause, apply deploy/rbac-workload.yaml there. Before Kubernetes 1.30, %s")

@@ -4,18 +4,15 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.agent.core.NodeReadiness;
 import io.siterecovery.agent.core.NodeReadiness.DesiredState;
-import io.siterecovery.agent.core.SiteSurvey;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.model.StartGuard;
 import io.siterecovery.simulator.engine.EventQueue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,7 +51,7 @@ final class StartupTaint {
     this.longestWait = longestWait;
     this.started = events.now();
     this.readiness = new NodeReadiness(started, LIMIT);
-    readiness.nodeRead(world.hosts().formerPrimaries(node), true);
+    readiness.nodeRead(world.hosts().formerPrimaries(node));
     readiness.expect(replicas().map(r -> r.resource.name()).collect(Collectors.toSet()));
   }
 
@@ -87,9 +84,6 @@ final class StartupTaint {
         readiness.unknownPeers().stream()
             .collect(
                 Collectors.toMap(Function.identity(), peer -> Optional.of(local.contains(peer)))));
-    if (readiness.needsSurvey(events.now())) {
-      readiness.surveyed(survey(), events.now());
-    }
     Set<String> released = released();
     readiness.release(released);
     DesiredState desired = readiness.decide(events.now());
@@ -122,25 +116,6 @@ final class StartupTaint {
                     .allMatch(r -> r.disk == DiskState.OUTDATED))
             .map(own -> own.resource.name())
             .collect(Collectors.toSet()));
-  }
-
-  private SiteSurvey survey() {
-    Set<String> guarded = new TreeSet<>();
-    Set<String> unguarded = new TreeSet<>();
-    for (Group group : world.layout().groups()) {
-      Optional<StartGuard> guard =
-          server.admission().startGuard(group.deployment(), group.namespace());
-      boolean isActive =
-          server
-              .get(ResourceKind.PROTECTION_GROUP, group.namespace(), group.name())
-              .filter(stored -> !stored.text("status", "activeCluster").isEmpty())
-              .isPresent();
-      if (guard.map(g -> !g.boots().contains(boot) || !g.held().isEmpty()).orElse(isActive)) {
-        boolean enforced = guard.filter(StartGuard::enforced).isPresent();
-        (enforced ? guarded : unguarded).add(group.namespace());
-      }
-    }
-    return new SiteSurvey(guarded, unguarded);
   }
 
   private Stream<Replica> replicas() {
