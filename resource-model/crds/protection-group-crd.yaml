@@ -1106,7 +1106,7 @@ spec:
                   - details
                 maxItems: 100
               reportedAt:
-                description: "Time when the control plane last confirmed this status. It is set, and renewed every 20 seconds, only while a VM is down and a node of the active site is not ready."
+                description: "Time when the control plane last confirmed this status, by the clock of the active site. It is set, and renewed every 20 seconds, only while a VM is down and a node of the active site is not ready."
                 type: string
                 format: date-time
               lastSnapshot:

@@ -5,6 +5,7 @@ import io.siterecovery.events.EventType;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,13 @@ final class RemovedNodeCleaner {
     if (kubernetes == null || !(result instanceof TopicHistory.Result.Read(var nodes, _))) {
       return;
     }
-    Instant silentSince = Instant.now().minus(config.goneAfter());
+    // Kafka dates the records, so the newest one tells its time.
+    Instant silentSince =
+        nodes.values().stream()
+            .map(TopicHistory.NodeRecords::lastRecordAt)
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.EPOCH)
+            .minus(config.goneAfter());
     for (Map.Entry<String, TopicHistory.NodeRecords> entry : nodes.entrySet()) {
       String node = entry.getKey();
       TopicHistory.NodeRecords left = entry.getValue();

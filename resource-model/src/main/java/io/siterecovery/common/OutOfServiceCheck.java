@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * @param site the name of the node's cluster in commands
  * @param cluster reads a path of that cluster's API server with the user's own credential
- * @param now by the quorum cluster's clock, which dates the statuses
+ * @param now by the clock of that API server, which the statuses use for {@code reportedAt}
  */
 public record OutOfServiceCheck(
     String node, String site, Function<String, Reply> cluster, Instant now) {

@@ -77,7 +77,7 @@ public record ProtectionGroupStatus(
             maxItems = Finding.MAX_FINDINGS)
         @Nullable List<Finding> findings,
     @Schema(
-            "Time when the control plane last confirmed this status. It is set, and renewed every 20 seconds, only while a VM is down and a node of the active site is not ready.")
+            "Time when the control plane last confirmed this status, by the clock of the active site. It is set, and renewed every 20 seconds, only while a VM is down and a node of the active site is not ready.")
         @Nullable Instant reportedAt,
     @Schema("Time of the newest successful scheduled snapshot of any VM in the group.")
         @Nullable Instant lastSnapshot,

@@ -36,7 +36,10 @@ record NodeRoutes(SiteLogins sites) {
       }
       if (!OutOfService.isMarked(node)) {
         new OutOfServiceCheck(
-                name, login.site(), wanted -> get(login, wanted), sites.calls().clock().instant())
+                name,
+                login.site(),
+                wanted -> get(login, wanted),
+                login.calls().clock(login.clusterId()).instant())
             .refusal(failedOver)
             .ifPresent(why -> {
               throw new RequestRefused(409, "The VMs were not restarted: " + why);

@@ -81,12 +81,17 @@ final class UserClient {
     }
   }
 
-  private record Server(URI address, String name, HttpClient client, String caSetting) {}
+  private record Server(
+      URI address, String name, HttpClient client, String caSetting, ApiServerClock clock) {
+
+    Server(URI address, String name, HttpClient client, String caSetting) {
+      this(address, name, client, caSetting, new ApiServerClock());
+    }
+  }
 
   private final Vertx vertx;
   private final Server api;
   private final Server quorum;
-  private final ApiServerClock clock = new ApiServerClock();
   private final Map<String, Server> sites = new HashMap<>();
 
   UserClient(Vertx vertx, SiteManagerSettings settings) {
@@ -157,7 +162,12 @@ final class UserClient {
 
   /** The quorum cluster's time, by which the control plane writes every status. */
   Clock clock() {
-    return clock;
+    return quorum.clock();
+  }
+
+  /** The time of a known workload cluster, once it has been called. */
+  Clock clock(String clusterId) {
+    return Objects.requireNonNull(sites.get(clusterId)).clock();
   }
 
   boolean knowsSite(String clusterId) {
@@ -218,16 +228,14 @@ final class UserClient {
    */
   private Future<Response> attempt(
       Server server, RequestOptions options, String type, @Nullable JsonObject body, int left) {
-    Consumer<@Nullable String> responded = clock.request();
+    Consumer<@Nullable String> responded = server.clock().request();
     return server
         .client()
         .request(options)
         .compose(request ->
             send(request, type, body)
                 .compose(head -> {
-                  if (server.equals(quorum)) {
-                    responded.accept(head.getHeader("Date"));
-                  }
+                  responded.accept(head.getHeader("Date"));
                   int status = head.statusCode();
                   Duration pause = RetryAfter.of(status, head.getHeader("Retry-After"));
                   return status == RetryAfter.TOO_MANY_REQUESTS && left > 1

@@ -193,9 +193,12 @@ final class SnapshotStore {
 
   private Optional<Snapshot> read(
       ClusterId site, ResourceKind kind, GenericKubernetesResource object) {
-    // The object's times are those of its site.
-    Instant now = services.runtime().now().plus(view.clockAhead(site.name()));
-    return SnapshotManifests.read(site, kind, KubernetesJson.tree(object), now);
+    return SnapshotManifests.read(
+        site,
+        kind,
+        KubernetesJson.tree(object),
+        services.runtime().now(),
+        view.clockAhead(site.name()));
   }
 
   private KubernetesApi api(ClusterId site) {

@@ -11,6 +11,7 @@ import io.siterecovery.common.linstor.Replica;
 import io.siterecovery.common.linstor.Results;
 import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.common.linstor.Volume;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,11 @@ public final class LinstorClient {
   public LinstorClient(LinstorConnection connection) {
     this.api = connection.api();
     this.base = connection.base();
+  }
+
+  /** How far the controller's clock is ahead of a server's, once both have responded. */
+  public Duration clockAheadOf(ApiServer other) {
+    return ServerClock.difference(other.now(), api.now());
   }
 
   public List<Replica> replicas() {

@@ -43,17 +43,21 @@ public final class ServerClock {
     return local.instant().plus(offset());
   }
 
+  /** How far the second clock is ahead of the first; zero if the header could not show it. */
+  static Duration difference(Instant one, Instant other) {
+    Duration ahead = Duration.between(one, other);
+    return ahead.abs().compareTo(TOLERANCE) < 0 ? Duration.ZERO : ahead;
+  }
+
   private Duration offset() {
     Reading reading = last;
     if (reading == null) {
       return Duration.ZERO;
     }
     try {
-      Duration offset =
-          Duration.between(
-              reading.local(),
-              DateTimeFormatter.RFC_1123_DATE_TIME.parse(reading.header(), Instant::from));
-      return offset.abs().compareTo(TOLERANCE) < 0 ? Duration.ZERO : offset;
+      return difference(
+          reading.local(),
+          DateTimeFormatter.RFC_1123_DATE_TIME.parse(reading.header(), Instant::from));
     } catch (DateTimeParseException malformed) {
       return Duration.ZERO;
     }

@@ -9,9 +9,7 @@ import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
 import io.siterecovery.pgctl.cluster.ObjectEdits;
 import io.siterecovery.pgctl.cluster.ObjectWatch;
-import io.siterecovery.pgctl.connection.Connection;
 import io.siterecovery.pgctl.connection.Site;
-import io.siterecovery.pgctl.connection.Site.Role;
 import io.siterecovery.pgctl.output.ProgressPrinter;
 import io.siterecovery.pgctl.output.Question;
 import io.siterecovery.pgctl.output.Terminal;
@@ -22,17 +20,11 @@ import java.util.Set;
 /**
  * The Node object of a machine that the user says is off. It is read and changed with the user's
  * own permissions.
- *
- * @param clock the cluster by whose clock statuses are dated
  */
-record DeadNode(Site site, String name, Site clock) {
+record DeadNode(Site site, String name) {
 
   /** Kubernetes marks a silent node as not ready after 50 seconds at most, by default. */
   private static final Duration GRACE = Duration.ofSeconds(75);
-
-  DeadNode(Connection clusters, Site site, String name) {
-    this(site, name, clusters.site(Role.QUORUM).orElse(site));
-  }
 
   private String path() {
     return ApiServer.path(ResourceKind.NODE, null, name);
@@ -87,7 +79,7 @@ record DeadNode(Site site, String name, Site clock) {
   }
 
   private OutOfServiceCheck check() {
-    return new OutOfServiceCheck(name, site.name(), this::get, clock.api().now());
+    return new OutOfServiceCheck(name, site.name(), this::get, site.api().now());
   }
 
   private Reply get(String path) {

@@ -113,8 +113,7 @@ final class RecoverNodeCommand implements Callable<Integer> {
           "Nothing to do: no protected VMs are down with " + String.join(" or ", nodes));
       return 0;
     }
-    List<DeadNode> dead =
-        nodes.stream().map(node -> new DeadNode(clusters, plan.site(), node)).toList();
+    List<DeadNode> dead = nodes.stream().map(node -> new DeadNode(plan.site(), node)).toList();
     List<Risk> accepted = plan.site().equals(target) ? risks(overview, dead) : List.of();
     print(plan, accepted, terminal);
 

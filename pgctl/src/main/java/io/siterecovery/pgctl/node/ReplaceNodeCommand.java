@@ -149,12 +149,12 @@ final class ReplaceNodeCommand implements Callable<Integer> {
   private DeadNode locate(Overview overview, List<DownNode> reported) {
     return reported.stream()
         .flatMap(one -> one.cluster(overview).stream())
-        .map(site -> new DeadNode(clusters, site, name))
+        .map(site -> new DeadNode(site, name))
         .findFirst()
         .or(() ->
             overview.replies().stream()
                 .filter(reply -> reply.site().hasWorkloads() && reply.failure().isEmpty())
-                .map(reply -> new DeadNode(clusters, reply.site(), name))
+                .map(reply -> new DeadNode(reply.site(), name))
                 .filter(node -> node.read().isPresent())
                 .findFirst())
         .orElseThrow(() ->

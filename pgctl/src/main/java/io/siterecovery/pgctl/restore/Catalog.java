@@ -44,7 +44,7 @@ record Catalog(
             ReplicaRepair.nodesOf(vm.api()),
             vm.atOtherSite(ReplicaRepair::nodesOf).orElse(Set.of()),
             online);
-    List<VmSnapshot> recorded = VmSnapshot.read(vm);
+    List<VmSnapshot> recorded = VmSnapshot.read(vm, linstor);
     return new Catalog(
         vm.name(),
         disks.stream().map(disk -> DiskHistory.read(vm, disk, recorded, linstor, nodes)).toList(),

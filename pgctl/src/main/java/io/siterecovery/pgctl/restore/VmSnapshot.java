@@ -6,6 +6,7 @@ import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.pgctl.cluster.ApiServer;
 import io.siterecovery.pgctl.cluster.Failure;
+import io.siterecovery.pgctl.cluster.LinstorClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -24,12 +25,12 @@ import java.util.TreeMap;
  * them, so they describe LINSTOR's snapshots and never grant access to one.
  *
  * @param volumes the PersistentVolume of each disk, by the disk's name
- * @param period in which the disks were taken; empty unless it has succeeded
+ * @param period in which the disks were taken, by LINSTOR's clock; empty unless it has succeeded
  */
 record VmSnapshot(
     String vm, Map<String, String> volumes, Optional<Period> period, Consistency consistency) {
 
-  /** Kubernetes drops fractions of a second, and LINSTOR's controller has another clock. */
+  /** The clocks are compared in whole seconds, as Kubernetes stores its times. */
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(2);
 
   record Period(Instant from, Instant to) {
@@ -44,13 +45,13 @@ record VmSnapshot(
   }
 
   /** Those of all VMs in the namespace, at each site that can be read. */
-  static List<VmSnapshot> read(ProtectedVm vm) {
-    List<VmSnapshot> all = new ArrayList<>(read(vm.api(), vm.namespace()));
-    all.addAll(vm.atOtherSite(api -> read(api, vm.namespace())).orElse(List.of()));
+  static List<VmSnapshot> read(ProtectedVm vm, LinstorClient linstor) {
+    List<VmSnapshot> all = new ArrayList<>(read(vm.api(), vm.namespace(), linstor));
+    all.addAll(vm.atOtherSite(api -> read(api, vm.namespace(), linstor)).orElse(List.of()));
     return all;
   }
 
-  private static List<VmSnapshot> read(ApiServer site, String namespace) {
+  private static List<VmSnapshot> read(ApiServer site, String namespace, LinstorClient linstor) {
     List<JsonNode> contents =
         list(site, ResourceKind.VM_SNAPSHOT_CONTENT, namespace, Set.of(Failure.Kind.NOT_FOUND));
     Map<String, JsonNode> byContent = new HashMap<>();
@@ -67,7 +68,8 @@ record VmSnapshot(
             of(
                 content,
                 byContent.getOrDefault(
-                    content.at("/metadata/name").asText(), MissingNode.getInstance())))
+                    content.at("/metadata/name").asText(), MissingNode.getInstance()),
+                linstor.clockAheadOf(site)))
         .toList();
   }
 
@@ -85,8 +87,9 @@ record VmSnapshot(
 
   /**
    * @param snapshot the VirtualMachineSnapshot of the content, or a missing node
+   * @param linstorAhead how far LINSTOR's clock is ahead of the one that has dated them
    */
-  static VmSnapshot of(JsonNode content, JsonNode snapshot) {
+  static VmSnapshot of(JsonNode content, JsonNode snapshot, Duration linstorAhead) {
     Map<String, String> volumes = new TreeMap<>();
     for (JsonNode backup : content.at("/spec/volumeBackups")) {
       volumes.put(
@@ -101,7 +104,9 @@ record VmSnapshot(
         volumes,
         time(content.at("/metadata/creationTimestamp"))
             .filter(_ -> status.path("phase").asText().equals("Succeeded"))
-            .flatMap(from -> time(status.path("creationTime")).map(to -> new Period(from, to))),
+            .flatMap(from ->
+                time(status.path("creationTime"))
+                    .map(to -> new Period(from.plus(linstorAhead), to.plus(linstorAhead)))),
         Consistency.of(indications));
   }
 

@@ -8,6 +8,7 @@ import io.siterecovery.common.RestorePoint;
 import io.siterecovery.common.Restores.Placement;
 import io.siterecovery.common.linstor.Snapshot;
 import io.siterecovery.common.linstor.Volume;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +25,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CatalogTest {
 
   private static final Instant NIGHT = Instant.parse("2027-01-09T03:00:00Z");
+
+  /** The same moment by the clock of the VM's site. */
+  private static final Instant SITE_NIGHT = NIGHT.minusSeconds(90);
+
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private final List<DiskHistory> disks = new ArrayList<>();
@@ -253,7 +258,7 @@ class CatalogTest {
 
   private void taken(String vm, int from, int to, String indications, String... volumes) {
     ObjectNode content = JSON.objectNode();
-    content.putObject("metadata").put("creationTimestamp", NIGHT.plusSeconds(from).toString());
+    content.putObject("metadata").put("creationTimestamp", SITE_NIGHT.plusSeconds(from).toString());
     content.withObject("/spec/source/virtualMachine/metadata").put("name", vm);
     for (String volume : volumes) {
       content
@@ -265,11 +270,11 @@ class CatalogTest {
     }
     ObjectNode snapshot = JSON.objectNode();
     ObjectNode status = snapshot.putObject("status").put("phase", "Succeeded");
-    status.put("creationTime", NIGHT.plusSeconds(to).toString());
+    status.put("creationTime", SITE_NIGHT.plusSeconds(to).toString());
     Arrays.stream(indications.split(" ", -1))
         .filter(word -> !word.isEmpty())
         .forEach(status.putArray("indications")::add);
-    recorded.add(VmSnapshot.of(content, snapshot));
+    recorded.add(VmSnapshot.of(content, snapshot, Duration.between(SITE_NIGHT, NIGHT)));
   }
 
   private Catalog catalog() {

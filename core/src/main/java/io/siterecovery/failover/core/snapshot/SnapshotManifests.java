@@ -164,16 +164,19 @@ public final class SnapshotManifests {
   /**
    * Empty for a snapshot that is being deleted, and for one that a user made, even from a copy of
    * our manifest under another name.
+   *
+   * @param clockAhead how far the site's clock, which has dated the object, is ahead of {@code now}
    */
   public static Optional<Snapshot> read(
-      ClusterId site, ResourceKind kind, JsonNode object, Instant now) {
+      ClusterId site, ResourceKind kind, JsonNode object, Instant now, Duration clockAhead) {
     JsonNode metadata = object.path("metadata");
     String name = metadata.path("name").asText();
     boolean isOfKubeVirt = kind.equals(ResourceKind.VM_SNAPSHOT);
     String vm =
         (isOfKubeVirt ? object.at("/spec/source/name") : metadata.path("annotations").path(VM))
             .asText();
-    Instant requested = time(metadata.path("creationTimestamp")).orElse(now);
+    Instant requested =
+        time(metadata.path("creationTimestamp")).map(at -> at.minus(clockAhead)).orElse(now);
     Result result =
         isOfKubeVirt
             ? result(object, now.isAfter(requested.plus(MAX_DURATION)))
@@ -190,7 +193,9 @@ public final class SnapshotManifests {
                 due,
                 result.state(),
                 requested,
-                time(object.at("/status/creationTime")).orElse(requested),
+                time(object.at("/status/creationTime"))
+                    .map(at -> at.minus(clockAhead))
+                    .orElse(requested),
                 UserText.line(result.problem(), MAX_PROBLEM),
                 metadata.path("annotations").path(LAYOUT).asText()));
   }

@@ -18,6 +18,7 @@ import io.siterecovery.model.Condition;
 import io.siterecovery.model.Finding;
 import io.siterecovery.model.ProtectionGroupStatus;
 import io.siterecovery.model.ProtectionGroupStatusBuilder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -84,6 +85,8 @@ class DownNodesTest extends GroupScene {
     source.status =
         ProtectionGroupStatusBuilder.builder(NO_STATUS).reportedAt(NOW.minusSeconds(20)).build();
     assertThat(status().reportedAt()).isEqualTo(NOW);
+    source.clockAhead = Duration.ofHours(1);
+    assertThat(status().reportedAt()).as("by the site's clock").isEqualTo(NOW.plusSeconds(3600));
     source.nodes = nodes(Map.of("a1", true, "a2", false));
     assertThat(status().reportedAt()).isNull();
   }

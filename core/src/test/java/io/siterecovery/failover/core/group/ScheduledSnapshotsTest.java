@@ -203,12 +203,26 @@ class ScheduledSnapshotsTest extends SnapshotScene {
     object.withObject("/metadata").put("creationTimestamp", NOW.toString());
     object.set("status", ResourceJson.mapper().readTree(status.replace('\'', '"')));
     Instant now = NOW.plusSeconds(60L * minutes);
-    assertThat(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, now))
+    assertThat(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, now, Duration.ZERO))
         .map(Snapshot::state)
         .contains(state);
 
     object.withObject("/metadata").put("name", "my-own-copy");
-    assertThat(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, now)).isEmpty();
+    assertThat(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, now, Duration.ZERO))
+        .isEmpty();
+  }
+
+  @Test
+  void the_times_of_a_snapshot_do_not_depend_on_its_sites_clock() {
+    Duration ahead = Duration.ofHours(-2);
+    ObjectNode object = manifest();
+    object.withObject("/metadata").put("creationTimestamp", NOW.plus(ahead).toString());
+    object.putObject("status").put("creationTime", NOW.plus(ahead).plusSeconds(3).toString());
+
+    assertThat(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW, ahead))
+        .get()
+        .extracting(Snapshot::state, Snapshot::requested, Snapshot::at)
+        .containsExactly(State.TAKING, NOW, NOW.plusSeconds(3));
   }
 
   @Test
@@ -218,7 +232,9 @@ class ScheduledSnapshotsTest extends SnapshotScene {
 
     ObjectNode object = manifest();
     object.putObject("status").put("phase", "Failed");
-    has(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW).orElseThrow());
+    has(
+        SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW, Duration.ZERO)
+            .orElseThrow());
     assertThat(condition().message()).contains("KubeVirt did not start it", "PVCs are bound");
   }
 
@@ -254,7 +270,9 @@ class ScheduledSnapshotsTest extends SnapshotScene {
         "{'phase':'Succeeded','readyToUse':true,'snapshotVolumes':{'includedVolumes':['root','b']},%s}"
             .formatted(indications);
     object.set("status", ResourceJson.mapper().readTree(status.replace('\'', '"')));
-    has(SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW).orElseThrow());
+    has(
+        SnapshotManifests.read(SOURCE, ResourceKind.VM_SNAPSHOT, object, NOW, Duration.ZERO)
+            .orElseThrow());
 
     assertThat(condition().reason()).isEqualTo(reason);
     assertThat(condition().status()).isEqualTo("True");

@@ -315,13 +315,13 @@ public final class GroupReport {
     if (!awaitsNodeRecovery()) {
       return null;
     }
+    // Its readers may have no access to the quorum cluster, so they ask the site for the time.
+    Instant now = observed.now().plus(validations.activeSite().orElseThrow().clockAhead());
     return stored != null
-            && Duration.between(stored, observed.now())
-                    .abs()
-                    .compareTo(ProtectionZoneStatus.REPORT_INTERVAL)
+            && Duration.between(stored, now).abs().compareTo(ProtectionZoneStatus.REPORT_INTERVAL)
                 < 0
         ? stored
-        : observed.now();
+        : now;
   }
 
   /**
