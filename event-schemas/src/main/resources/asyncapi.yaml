@@ -1837,6 +1837,7 @@ components:
             - "DiscardDivergedData"
             - "Verify"
             - "Resync"
+            - "Outdate"
         outcome:
           type: "string"
           description: "Refused: no command was run"

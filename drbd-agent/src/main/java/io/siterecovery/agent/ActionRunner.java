@@ -119,6 +119,12 @@ final class ActionRunner {
         drbdsetup.run("secondary", resource);
         yield "demoted the node";
       }
+      case OUTDATE -> {
+        for (String minor : drbdsetup.minors(resource)) {
+          drbdsetup.run("outdate", minor);
+        }
+        yield "marked the disk as Outdated";
+      }
       case RECONNECT -> {
         reconnect(request);
         yield "restarted the connection";

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs drbdsetup for one resource, without a shell, and blocks until it ends or times out. */
@@ -18,6 +19,8 @@ record Drbdsetup(List<String> command, String node, Duration timeout) {
 
   /** A pipe holds this much. A command that prints more blocks until it times out. */
   private static final int MAX_OUTPUT_BYTES = 64 << 10;
+
+  private static final Pattern MINOR = Pattern.compile("exists device .* minor:(\\d+)");
 
   /** A command that did not succeed. */
   static final class Failure extends Exception {
@@ -51,6 +54,11 @@ record Drbdsetup(List<String> command, String node, Duration timeout) {
       view.generationRead(due.get(), run(due.get().arguments()));
     }
     return view.state(resource);
+  }
+
+  /** The minor numbers of the resource's devices. */
+  List<String> minors(String resource) throws Failure {
+    return MINOR.matcher(run("events2", "--now", resource)).results().map(m -> m.group(1)).toList();
   }
 
   String run(String... arguments) throws Failure {

@@ -165,6 +165,7 @@ public final class ActionGuard {
           case REGAIN_QUORUM -> () -> regainQuorum(state);
           case RELEASE_FROZEN_SOURCE -> () -> release(state);
           case DEMOTE -> () -> demote(state);
+          case OUTDATE -> () -> outdate(state);
           case RECONNECT -> () -> peer(state).ifPresent(peer -> reconnect(state, peer));
           case CONNECT -> () -> peer(state).ifPresent(this::connect);
           case VERIFY -> () -> peer(state).ifPresent(peer -> verify(state, peer));
@@ -188,11 +189,7 @@ public final class ActionGuard {
         state,
         peer -> sources.contains(peer.nodeId()),
         "%s at the source site is connected");
-    requireNoConnection(
-        Check.NO_PRIMARY_PEER,
-        state,
-        ActionGuard::mayBePrimary,
-        "%s is connected and is not Secondary");
+    requireNoPrimaryPeer(state);
     // A forced disk overwrites its peers. It is Consistent after a restart without them.
     boolean noNewerPeer =
         state.peers().stream()
@@ -226,6 +223,21 @@ public final class ActionGuard {
   private void demote(DrbdResourceState state) {
     requireRole(Check.IS_PRIMARY, state, Role.PRIMARY);
     requireClosed(state);
+  }
+
+  /** Only the control plane can tell that the disk is older than one that it cannot reach. */
+  private void outdate(DrbdResourceState state) {
+    requireRole(Check.IS_SECONDARY, state, Role.SECONDARY);
+    requireClosed(state);
+    requireNoPrimaryPeer(state);
+  }
+
+  private void requireNoPrimaryPeer(DrbdResourceState state) {
+    requireNoConnection(
+        Check.NO_PRIMARY_PEER,
+        state,
+        ActionGuard::mayBePrimary,
+        "%s is connected and is not Secondary");
   }
 
   private void reconnect(DrbdResourceState state, Peer peer) {

@@ -15,13 +15,17 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the resources that were Primary on this node and may have newer data on another node of its
- * site. The VM may have been restarted there while this node was down, and without quorum DRBD
- * would open the older disk here. The doubt ends when any peer connects.
+ * site. The VM may have been restarted there while this node was down, and without a quorum option
+ * DRBD would open the older disk here. The doubt ends when any peer connects.
  */
 final class FormerPrimaries {
 
   private final Set<String> remembered = new TreeSet<>();
   private final Set<String> cleared = new HashSet<>();
+
+  /** DRBD lets no VM open these, until a peer connects or a failover forces a promotion. */
+  private final Set<String> refused = new HashSet<>();
+
   private final Map<String, Set<String>> replicas = new HashMap<>();
   private final Map<String, Optional<Boolean>> isLocal = new HashMap<>();
 
@@ -35,11 +39,15 @@ final class FormerPrimaries {
 
   void observe(Collection<DrbdResourceState> states) {
     replicas.clear();
+    refused.clear();
     for (DrbdResourceState state : states) {
       if (state.role().is(Role.PRIMARY)
           || state.peers().stream()
               .anyMatch(peer -> peer.connection().is(ConnectionState.CONNECTED))) {
         cleared.add(state.resource());
+      }
+      if (Boolean.FALSE.equals(state.mayPromote())) {
+        refused.add(state.resource());
       }
       replicas.put(
           state.resource(),
@@ -66,6 +74,7 @@ final class FormerPrimaries {
   /** The resources that keep the node tainted. A peer of an unknown site may be local. */
   Set<String> held() {
     Set<String> held = uncleared();
+    held.removeAll(refused);
     held.removeIf(name ->
         replicas.getOrDefault(name, Set.of()).stream()
             .allMatch(peer -> Optional.of(false).equals(isLocal.get(peer))));

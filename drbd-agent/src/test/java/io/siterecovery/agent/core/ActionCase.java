@@ -60,7 +60,7 @@ final class ActionCase {
   ActionCase(DrbdAction action) {
     this.action = action.word();
     switch (action) {
-      case REGAIN_QUORUM -> {}
+      case REGAIN_QUORUM, OUTDATE -> {}
       case RELEASE_FROZEN_SOURCE -> {
         resource = "role:Primary suspended:quorum";
         device = "disk:UpToDate open:yes quorum:no";

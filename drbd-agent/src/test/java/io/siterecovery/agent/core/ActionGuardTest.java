@@ -29,6 +29,7 @@ import static io.siterecovery.agent.core.ActionGuard.Check.THIS_NODE;
 import static io.siterecovery.events.drbd.DrbdAction.CONNECT;
 import static io.siterecovery.events.drbd.DrbdAction.DEMOTE;
 import static io.siterecovery.events.drbd.DrbdAction.DISCARD_DIVERGED_DATA;
+import static io.siterecovery.events.drbd.DrbdAction.OUTDATE;
 import static io.siterecovery.events.drbd.DrbdAction.RECONNECT;
 import static io.siterecovery.events.drbd.DrbdAction.REGAIN_QUORUM;
 import static io.siterecovery.events.drbd.DrbdAction.RELEASE_FROZEN_SOURCE;
@@ -128,6 +129,13 @@ class ActionGuardTest {
         row(DEMOTE, "already Secondary", c -> c.resource = "role:Secondary", IS_PRIMARY),
         row(DEMOTE, "in use", c -> c.device = "disk:UpToDate open:yes", NOT_OPEN),
         row(DEMOTE, "openers are not reported", c -> c.device = "disk:UpToDate"),
+        row(OUTDATE, "Primary", c -> c.resource = "role:Primary", IS_SECONDARY),
+        row(OUTDATE, "in use", c -> c.device = "disk:UpToDate open:yes", NOT_OPEN),
+        row(
+            OUTDATE,
+            "a peer is Primary",
+            c -> c.near = "connection:Connected role:Primary",
+            NO_PRIMARY_PEER),
         row(REGAIN_QUORUM, "already Primary", c -> c.resource = "role:Primary", IS_SECONDARY),
         row(REGAIN_QUORUM, "in use", c -> c.device = "disk:UpToDate open:yes quorum:no", NOT_OPEN),
         row(REGAIN_QUORUM, "quorum is back", c -> c.device = "disk:UpToDate quorum:yes", NO_QUORUM),

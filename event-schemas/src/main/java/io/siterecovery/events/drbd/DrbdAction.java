@@ -17,7 +17,9 @@ public enum DrbdAction implements DrbdWord {
   /** Compares the disk with a peer's, and marks the blocks that differ. */
   VERIFY("Verify"),
   /** Copies the blocks that are marked out of sync to a Secondary. */
-  RESYNC("Resync");
+  RESYNC("Resync"),
+  /** Marks a Secondary's disk as Outdated, so that no VM starts from it until it has resynced. */
+  OUTDATE("Outdate");
 
   private final String word;
 

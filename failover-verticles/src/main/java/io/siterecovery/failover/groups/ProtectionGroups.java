@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.group.model.GroupEffect.Power;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteStatus;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.power.PowerConflict;
 import io.siterecovery.failover.core.group.power.PowerNotice;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.GroupId;
@@ -167,7 +168,7 @@ public final class ProtectionGroups implements Capability {
         .distinct()
         .forEach(calls::enqueue);
     repairs.enqueueIfNeeded(observed);
-    return Optional.empty();
+    return PowerConflict.nextDue(observed);
   }
 
   private GroupObservation observe(GroupId group) {

@@ -64,6 +64,21 @@ public final class DrbdAdmin {
         });
   }
 
+  /** {@code drbdsetup outdate}, which names a device. The model has one state for all volumes. */
+  Optional<String> outdate(String node, int minor) {
+    Optional<String> resource;
+    synchronized (kernels) {
+      resource =
+          kernels.resources.values().stream()
+              .filter(r -> r.volumes.stream().anyMatch(volume -> volume.minor() == minor))
+              .map(r -> r.name)
+              .findFirst();
+    }
+    return resource
+        .map(name -> administer(node, name, r -> r.resource.roles.outdate(r)))
+        .orElse(Optional.of("Failure: (127) Device minor not allocated"));
+  }
+
   private interface Wait {
     void run() throws InterruptedException;
   }

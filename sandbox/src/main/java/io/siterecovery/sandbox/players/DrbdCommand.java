@@ -54,6 +54,10 @@ final class DrbdCommand {
     if (command.equals("show") && json) {
       return document(world, node, DrbdJson::show);
     }
+    if (String.join(" ", arguments).matches("outdate \\d{1,7}") && world.hasModule(node)) {
+      String minor = arguments.getLast();
+      return respond(minor, world.admin().outdate(node, Integer.parseInt(minor)));
+    }
     return DrbdsetupActions.run(
         world, node, arguments, program.equals(ControlServer.IN_POD_NETWORK));
   }

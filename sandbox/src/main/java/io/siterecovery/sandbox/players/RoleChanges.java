@@ -96,6 +96,20 @@ final class RoleChanges {
     return Optional.empty();
   }
 
+  /** {@code drbdsetup outdate}. */
+  Optional<String> outdate(Replica replica) {
+    if (replica.primary) {
+      return Optional.of(FAILED + "(-2) Need access to UpToDate data");
+    }
+    if (replica.upToDate() || replica.disk.equals("Consistent")) {
+      replica.disk = "Outdated";
+      replica.outdatedOnDisk = true;
+      replica.notifyPeers();
+      resource.event(replica);
+    }
+    return Optional.empty();
+  }
+
   private void override(Replica replica) {
     resource.forced = true;
     replica.links.stream().filter(l -> !l.connected()).forEach(l -> l.peerDisk = "Outdated");

@@ -23,6 +23,7 @@ import io.siterecovery.events.Topics;
 import io.siterecovery.events.drbd.ActionOutcome;
 import io.siterecovery.events.drbd.ActionSupport;
 import io.siterecovery.events.drbd.AgentBeat;
+import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdAction;
 import io.siterecovery.events.drbd.DrbdActionRequest;
 import io.siterecovery.events.drbd.DrbdActionRequest.Expected;
@@ -101,6 +102,7 @@ class DrbdActionsIT {
     volume("pvc-lost", "pvc-lost", List.of("tie"), Quorum.MAJORITY);
     volume("imported", "pvc-split", List.of(), Quorum.OFF);
     volume("pvc-frozen", "pvc-frozen", List.of("tie"), Quorum.MAJORITY);
+    volume("pvc-older", "pvc-older", List.of(), Quorum.OFF);
     cluster.kafka.createUser("agents", "secret");
     cluster.kafka.allow("agents", named(STATES), READ, WRITE, DESCRIBE);
     topic = new SiteTopicReader(cluster.kafka.adminProperties(), STATES);
@@ -165,6 +167,23 @@ class DrbdActionsIT {
     result(send(REGAIN_QUORUM, alone, expected, "prod", "shop"), SUCCEEDED);
     state(DR, "pvc-lost", state -> !lacksQuorum(state) && state.role().is(Role.SECONDARY));
     assertThat(drbd.open(DR, "pvc-lost")).isEmpty();
+  }
+
+  @Test
+  @Order(2)
+  void an_outdated_replica_cannot_be_opened() throws Exception {
+    drbd.cutLinks(List.of(HOME, "tie"), List.of(DR));
+    DrbdResourceState alone =
+        state(
+            DR,
+            "pvc-older",
+            state ->
+                !peer(state).connection().is(CONNECTED) && Boolean.TRUE.equals(state.mayPromote()));
+
+    result(send(DrbdAction.OUTDATE, alone, Expected.NOTHING, "prod", "shop"), SUCCEEDED);
+
+    state(DR, "pvc-older", state -> state.volumes().getFirst().disk().is(DiskState.OUTDATED));
+    assertThat(drbd.open(DR, "pvc-older")).isPresent();
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.siterecovery.simulator.world.Stored;
 import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -343,8 +344,12 @@ final class Disaster extends ScheduledActions {
         "user",
         () -> "sets the VMs of " + group + " to " + names + " on " + at,
         () -> {
+          Optional<Long> before = world.at(at).get(key).map(Stored::version);
           edit(world.at(at), USER, key, t -> list(t, group, namespace, names));
-          done.accept(group, List.copyOf(names));
+          // The API server does not store a write that changes nothing.
+          if (!before.equals(world.at(at).get(key).map(Stored::version))) {
+            done.accept(group, List.copyOf(names));
+          }
         });
   }
 

@@ -124,20 +124,17 @@ class ExcusesTest {
     assertThat(violation()).matches(holds ? "" : "DoubleWritersAreReported.*");
   }
 
-  @ParameterizedTest
-  @CsvSource({"3, PowerContested, true", "2, PowerContested, false", "3, NotRunning, false"})
-  void a_vm_may_stay_off_after_three_restarts_if_that_is_reported(
-      int restarts, String reason, boolean isExcused) {
-    power(USER, EAST, "web-1", false);
-    for (int i = 0; i < restarts; i++) {
+  @Test
+  void a_vm_must_run_however_often_users_have_stopped_it() {
+    for (int i = 0; i < 4; i++) {
       power(PRODUCT, EAST, "web-1", true);
       power(USER, EAST, "web-1", false);
     }
-    report("{'findings':[{'reason':'%s','details':['web-1']}]}".formatted(reason));
+    report("{'findings':[{'reason':'PowerContested','details':['web-1']}]}");
 
     oracle.end().check();
 
-    assertThat(violation().startsWith("DesiredVmsRun")).isNotEqualTo(isExcused);
+    assertThat(violation()).startsWith("DesiredVmsRun");
   }
 
   private void power(Author author, String site, String vm, boolean on) {

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
  * <p>The node's agent keeps the taint while a disk that was Primary there has met none of its
  * peers, because another node of the site may have run the VM since. The agent cannot know more,
  * and would wait forever for a node that is dead. A failover with {@code force: true} may skip such
- * nodes, and has their last reports.
+ * nodes, and has their last reports. It can also compare the disk with that of a node that is only
+ * cut off.
  */
 record HeldDisks(AcceptedFailover accepted, Observation observed) {
   List<Effect> releases() {
@@ -36,7 +37,7 @@ record HeldDisks(AcceptedFailover accepted, Observation observed) {
         .flatMap(volume -> volume.resource().stream())
         .flatMap(resource -> observed.replication().reportsOf(resource, accepted.target()).stream())
         .filter(report ->
-            observed.target().closedNodes().contains(report.node()) && isLastLeft(report, nodes))
+            observed.target().closedNodes().contains(report.node()) && isLatest(report, nodes))
         .forEach(report ->
             byNode
                 .computeIfAbsent(report.node(), _ -> new TreeSet<>())
@@ -47,13 +48,25 @@ record HeldDisks(AcceptedFailover accepted, Observation observed) {
         .toList();
   }
 
-  private boolean isLastLeft(NodeReport own, NodeVerdicts nodes) {
+  private boolean isLatest(NodeReport own, NodeVerdicts nodes) {
     return own.hasDisk()
         && own.isCurrentAt(observed.now(), Freshness.PROOF)
         && observed.replication().reportsOf(own.state().resource(), accepted.target()).stream()
             .filter(other -> other.hasDisk() && !other.node().equals(own.node()))
             .allMatch(other ->
-                nodes.of(other.node()).isDead() && !other.isInUse() && isAccountedFor(other, own));
+                !other.isInUse()
+                    && (other.isCurrentAt(observed.now(), Freshness.PROOF)
+                        ? hasNotWritten(other, own)
+                        : nodes.of(other.node()).isDead() && isAccountedFor(other, own)));
+  }
+
+  /** Whether DRBD's generations show that a replica has no write that the other lacks. */
+  private static boolean hasNotWritten(NodeReport replica, NodeReport since) {
+    return replica.state().peers().stream()
+        .filter(peer -> peer.name().equals(since.node()) && !peer.volumes().isEmpty())
+        .anyMatch(peer ->
+            peer.volumes().stream()
+                .allMatch(v -> v.generation() != null && !v.generation().hasOwnWrites()));
   }
 
   /**

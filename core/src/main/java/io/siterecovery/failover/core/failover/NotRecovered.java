@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.failover;
 
 import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.messages.VmMessages;
+import io.siterecovery.model.UserText;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,7 @@ public record NotRecovered(String vm, String why) {
   private static final int MAX_STEPS = 3;
 
   public NotRecovered {
-    why = why.length() <= MAX ? why : why.substring(0, MAX - 1) + "…";
+    why = UserText.shortened(why, MAX);
   }
 
   /** The VMs that the group lists or selects, and that take no part in the failover. */

@@ -16,9 +16,9 @@ import java.util.Set;
 /**
  * The DRBD commands that a failover waits for, divided between node agents and administrators.
  *
- * <p>A failover requests only the forced promotion, and only if it {@linkplain
- * AcceptedFailover#mayPromote may}. The other actions need no confirmation, and are requested for
- * the group by {@code DrbdRepairs}.
+ * <p>A failover requests only the actions that choose a replica, and only if it {@linkplain
+ * AcceptedFailover#mayPromote may}: the forced promotion, and outdating an older one. The other
+ * actions need no confirmation, and are requested for the group by {@code DrbdRepairs}.
  *
  * @param overdue the agents have timed out, so all commands are shown to administrators
  */
@@ -50,6 +50,8 @@ record PendingCommands(AcceptedFailover accepted, List<DrbdCommand> all, boolean
                     vm.remains().hosts(),
                     observed.now())
                     .stream())
+            // After the transfer, a VM may have written to the replica that was older.
+            .filter(command -> !outdates(command))
             .toList();
     Instant start =
         step.deadline().minus(observed.target().startTimeout(accepted.limits().start()));
@@ -88,9 +90,8 @@ record PendingCommands(AcceptedFailover accepted, List<DrbdCommand> all, boolean
   }
 
   List<Effect> effects() {
-    List<DrbdCommand> promotions =
-        all.stream().filter(c -> isPromotion(c) && isForAgent(c)).toList();
-    return promotions.isEmpty() ? List.of() : List.of(new Effect.RequestDrbdActions(promotions));
+    List<DrbdCommand> own = all.stream().filter(c -> choosesReplica(c) && isForAgent(c)).toList();
+    return own.isEmpty() ? List.of() : List.of(new Effect.RequestDrbdActions(own));
   }
 
   /** Why administrators have to run {@link #manual}. */
@@ -105,7 +106,15 @@ record PendingCommands(AcceptedFailover accepted, List<DrbdCommand> all, boolean
   }
 
   private boolean isConfirmed(DrbdCommand command) {
-    return accepted.mayPromote() || !isPromotion(command);
+    return accepted.mayPromote() || !choosesReplica(command);
+  }
+
+  private static boolean choosesReplica(DrbdCommand command) {
+    return isPromotion(command) || outdates(command);
+  }
+
+  private static boolean outdates(DrbdCommand command) {
+    return command.action().equals(Optional.of(DrbdAction.OUTDATE));
   }
 
   static boolean isPromotion(DrbdCommand command) {

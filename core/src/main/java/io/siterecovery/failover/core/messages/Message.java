@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,9 +33,6 @@ public record Message(String reason, String summary, String next, List<String> d
 
   private static final int MAX_DETAILS = 5;
   private static final int MAX_DETAIL_LENGTH = 300;
-
-  /** Half of a command is worse than none: it may disconnect a replica, and not connect it. */
-  private static final Pattern CUT_COMMAND = Pattern.compile(" \\([^()]*\\brun [^()]*…$");
 
   public Message {
     details = bounded(details);
@@ -134,6 +130,6 @@ public record Message(String reason, String summary, String next, List<String> d
   }
 
   private static String truncated(String item) {
-    return CUT_COMMAND.matcher(UserText.line(item, MAX_DETAIL_LENGTH)).replaceFirst("…");
+    return UserText.shortened(UserText.line(item), MAX_DETAIL_LENGTH);
   }
 }

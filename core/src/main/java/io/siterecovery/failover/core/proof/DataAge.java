@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  *   <li>DRBD's data generations decide if one replica has left the other's generation behind. They
  *       are stored on disk, so they need no agent to have been watching.
  *   <li>The times at which each was last in sync with the source decide if they are more than
- *       {@link #NOTICED_WITHIN} apart.
+ *       {@link Links#NOTICED_WITHIN} apart.
  *   <li>The source's last reports decide if it had lost one replica while it still wrote to the
  *       other, or had marked more blocks as missing on one. Reports that contradict each other
  *       decide nothing.
@@ -57,8 +57,8 @@ import java.util.stream.Stream;
 record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm, Instant now) {
 
   /**
-   * With default settings DRBD notices a dead peer after 7 to 14 s, and each node at another
-   * moment.
+   * With default settings DRBD usually notices a dead peer after 7 to 14 s, and each node at
+   * another moment.
    */
   static final Duration NOTICED_WITHIN = Duration.ofSeconds(15);
 
@@ -90,7 +90,7 @@ record DataAge(List<NodeReport> sources, Supplier<List<NodeReport>> sourcesOfVm,
         ones.filter(_ -> !mayHaveBeenInSyncLonger(one))
             .map(at -> Duration.between(at, others.get()))
             .orElse(Duration.ZERO);
-    return later.compareTo(NOTICED_WITHIN) > 0
+    return later.compareTo(Links.NOTICED_WITHIN) > 0
         || (later.compareTo(NOTICED_WITHIN.negated()) >= 0 && missedWrites(one, other));
   }
 

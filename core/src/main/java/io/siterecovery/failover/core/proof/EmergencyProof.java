@@ -253,12 +253,26 @@ public final class EmergencyProof {
       }
     }
     for (Problem problem : replicas.problems()) {
-      if (replicas.maySkipOthers()) {
+      if (replicas.maySkipOthers() && hasNodeForAllDisks(resource, replicas)) {
         overridden.add(ReplicaMessages.of(problem.issue()));
       } else {
         gaps.add(gap(resource, problem.issue(), replicas.isTransient(problem)));
       }
     }
+  }
+
+  /**
+   * Skipping other nodes for each disk could leave a VM's disks on nodes that cannot reach each
+   * other.
+   */
+  private boolean hasNodeForAllDisks(String resource, TargetReplicas replicas) {
+    List<TargetReplicas> disks =
+        at.replication().usedWith(resource).stream()
+            .flatMap(disk -> Stream.ofNullable(resources.get(disk)))
+            .filter(disk -> !disk.usable().isEmpty())
+            .toList();
+    return replicas.usable().stream()
+        .anyMatch(host -> disks.stream().noneMatch(disk -> disk.isUnusableOn(host.node())));
   }
 
   private List<ReplicaIssue> failedDisks(String resource) {
@@ -353,7 +367,7 @@ public final class EmergencyProof {
           .ifPresent(best ->
               commands.add(
                   DrbdCommand.regainQuorum(best, replicas::isAtTarget, Promotions.obstacle(best))));
-      replicas.olderOnesThatStart().forEach(r -> commands.add(DrbdCommand.disable(r)));
+      replicas.olderOnesThatStart().forEach(r -> commands.add(DrbdCommand.outdate(r)));
       replicas.stillPromoted().forEach(r -> commands.add(DrbdCommand.demote(r)));
     });
     return commands;

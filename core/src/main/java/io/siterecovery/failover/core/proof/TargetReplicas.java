@@ -147,6 +147,11 @@ final class TargetReplicas {
     return usable;
   }
 
+  boolean isUnusableOn(String node) {
+    return reporting.stream()
+        .anyMatch(report -> report.node().equals(node) && !usable.contains(report));
+  }
+
   List<Problem> problems() {
     return problems;
   }

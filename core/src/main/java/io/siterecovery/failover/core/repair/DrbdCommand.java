@@ -66,11 +66,14 @@ public record DrbdCommand(
         .formatted(replica.node(), what, tool(replica).status());
   }
 
-  /** Without a quorum option, DRBD would let a VM start from the older data on this node. */
-  public static DrbdCommand disable(NodeReport replica) {
+  /**
+   * Keeps a VM from starting on the older data of this node, which DRBD would allow. {@code drbdadm
+   * outdate} does not work on a running resource, so an administrator takes it down instead.
+   */
+  public static DrbdCommand outdate(NodeReport replica) {
     return new DrbdCommand(
         replica,
-        Optional.empty(),
+        Optional.of(DrbdAction.OUTDATE),
         Optional.empty(),
         Expected.NOTHING,
         "on %s, which has older data: %s".formatted(replica.node(), tool(replica).down()));
@@ -147,7 +150,7 @@ public record DrbdCommand(
         text(replica, tool(replica).discard(replica.state().peers())));
   }
 
-  /** What a node agent does at the end of a discard, and an administrator has to do later. */
+  /** Clears the flag of a manual discard toward the peers that have not connected. */
   static String endDiscard(NodeReport replica) {
     return text(replica, tool(replica).endDiscard(replica.state().peers()));
   }

@@ -149,15 +149,7 @@ public final class SplitBrainRepair {
    * @return whether the replica has, or may have, diverged from one whose data is kept
    */
   private boolean classify(NodeReport replica, List<NodeReport> kept) {
-    List<Divergence> links = new ArrayList<>();
-    for (NodeReport winner : kept) {
-      boolean apart = sees(replica, winner, STAND_ALONE) || sees(winner, replica, STAND_ALONE);
-      Optional<Peer> toWinner = peer(replica, winner);
-      Optional<Peer> toLoser = peer(winner, replica);
-      if (winner.hasDisk() && apart && toWinner.isPresent() && toLoser.isPresent()) {
-        links.add(new Divergence(replica, toWinner.get(), toLoser.get()));
-      }
-    }
+    List<Divergence> links = links(replica, kept).toList();
     Optional<Divergence> shown = links.stream().filter(Divergence::isShown).findFirst();
     if (shown.isPresent()) {
       return diverged.add(shown.get());
@@ -166,20 +158,47 @@ public final class SplitBrainRepair {
   }
 
   /**
-   * The nodes whose data stays: those that the VM writes to now, or all nodes of the active site
-   * while no VM uses the resource. A node that is connected to one of them has the same data,
-   * wherever it is.
+   * The nodes whose data stays: those that the VM writes to now, or those of the active site while
+   * no VM uses the resource. A node that is connected to one of them has the same data, wherever it
+   * is.
    */
   private List<NodeReport> kept(List<NodeReport> replicas) {
     List<NodeReport> there =
         replicas.stream().filter(replica -> replica.cluster().equals(active)).toList();
     List<NodeReport> inUse =
         there.stream().filter(replica -> replica.state().role().is(PRIMARY)).toList();
-    List<NodeReport> latest = inUse.isEmpty() ? there : inUse;
+    List<NodeReport> latest = inUse.isEmpty() ? whileIdle(there) : inUse;
     return replicas.stream()
         .filter(replica ->
             latest.contains(replica) || latest.stream().anyMatch(o -> follows(replica, o)))
         .toList();
+  }
+
+  /**
+   * If the site's own replicas have diverged, nothing shows which one a VM used last. The one that
+   * has written most stays, because that discards least. No agent discards data at the active site,
+   * so an administrator has the last word.
+   */
+  private static List<NodeReport> whileIdle(List<NodeReport> there) {
+    return there.stream()
+        .filter(NodeReport::hasDisk)
+        .flatMap(replica -> links(replica, there))
+        .filter(Divergence::isShown)
+        .max(Comparator.comparingLong(own -> own.bytes().orElse(0L)))
+        .map(most -> List.of(most.loser()))
+        .orElse(there);
+  }
+
+  /** The replica's StandAlone links to these others, each seen as if the replica had lost. */
+  private static Stream<Divergence> links(NodeReport replica, List<NodeReport> others) {
+    return others.stream()
+        .filter(NodeReport::hasDisk)
+        .filter(other -> sees(replica, other, STAND_ALONE) || sees(other, replica, STAND_ALONE))
+        .flatMap(other ->
+            peer(replica, other)
+                .flatMap(
+                    out -> peer(other, replica).map(back -> new Divergence(replica, out, back)))
+                .stream());
   }
 
   /** A diskless Primary also connects to a disk that has diverged, unless it is UpToDate. */

@@ -22,7 +22,7 @@ public enum AgentActions {
   public boolean canRun(DrbdAction action) {
     return switch (action) {
       case CONNECT, RECONNECT, DISCARD_DIVERGED_DATA -> this == ENABLED;
-      case REGAIN_QUORUM, RELEASE_FROZEN_SOURCE, DEMOTE, VERIFY, RESYNC ->
+      case REGAIN_QUORUM, RELEASE_FROZEN_SOURCE, DEMOTE, VERIFY, RESYNC, OUTDATE ->
           this == ENABLED || this == OTHER_NETWORK;
     };
   }

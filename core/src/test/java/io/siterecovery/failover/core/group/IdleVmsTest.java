@@ -142,7 +142,7 @@ class IdleVmsTest extends GroupScene {
   }
 
   @Test
-  void a_vm_that_another_tool_switches_off_again_and_again_is_not_rebooted_for_ever() {
+  void a_vm_that_another_tool_keeps_switching_off_is_started_after_a_growing_delay() {
     settled();
     source.down();
     for (int i = 1; i <= PowerConflict.LIMIT; i++) {
@@ -153,7 +153,16 @@ class IdleVmsTest extends GroupScene {
     }
     assertThat(actions()).isEmpty();
     assertThat(condition(statuses().getFirst(), "PowerContested").message())
-        .contains("so their power state is no longer enforced: vm. Remove runStrategy");
+        .contains("only after a delay, which grows to an hour: vm. Remove runStrategy");
+    Map.of(3, 10, 4, 20, 7, 160, 12, 3600, 99, 3600)
+        .forEach((resets, seconds) -> {
+          source.switchedBack = resets + "/" + NOW.minusSeconds(seconds - 1);
+          assertThat(actions()).isEmpty();
+          assertThat(PowerConflict.nextDue(observe())).contains(NOW.plusSeconds(1));
+          source.switchedBack = resets + "/" + NOW.minusSeconds(seconds);
+          assertThat(only(PatchVm.class).switchedBack()).isEqualTo((resets + 1) + "/" + NOW);
+        });
+    source.switchedBack = "3/" + NOW;
     source.recordedPower = "on";
     assertThat(only(PatchVm.class).power()).as("the group stopped it").isEqualTo(Power.START);
 

@@ -2,6 +2,7 @@ package io.siterecovery.failover.core.messages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.failover.NotRecovered;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,5 +17,14 @@ class CutCommandTest {
 
     assertThat(Message.list(List.of(problem + ADVICE))).isEqualTo(problem + "…");
     assertThat(Message.list(List.of("x" + ADVICE))).isEqualTo("x" + ADVICE);
+  }
+
+  @Test
+  void the_reason_of_a_vm_keeps_only_whole_commands() {
+    String command = "on n1: drbdadm primary --force r && drbdadm secondary r";
+
+    String why = new NotRecovered("vm", (command + "; ").repeat(30)).why();
+
+    assertThat(why).hasSizeLessThanOrEqualTo(1024).endsWith(command + "…");
   }
 }

@@ -125,6 +125,10 @@ public final class ActionRules {
       case RELEASE_FROZEN_SOURCE ->
           replica.isPrimary() && replica.isFrozen() ? "" : "it is not a frozen Primary";
       case DEMOTE -> replica.isPrimary() && !replica.isOpen() ? "" : "it is not a leftover Primary";
+      case OUTDATE ->
+          replica.isPrimary() || replica.livePeers().anyMatch(Replica::isPrimary)
+              ? "there is a Primary"
+              : "";
       case CONNECT ->
           peer.map(p -> replica.isStandAloneToward(p) ? "" : "the link is not StandAlone")
               .orElse(noPeer);

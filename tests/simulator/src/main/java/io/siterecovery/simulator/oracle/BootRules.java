@@ -58,7 +58,10 @@ final class BootRules {
     Stored before = change.before();
     Stored after = change.now();
     Long gone = undefined.get(group.name());
-    if (before == null || after == null || (gone != null && isRecent(gone))) {
+    // Only a valid spec has a boot order.
+    if (before == null
+        || after == null
+        || (gone != null && (isRecent(gone) || truth.hasNoValidSpec(group)))) {
       return;
     }
     boolean ran = !WriteRules.halted(before);

@@ -79,6 +79,10 @@ final class ConsentRules {
                   isConfirmed(group, request, replica) || isEvacuated(group, request, replica)
                       ? ""
                       : "no user has confirmed a failover to this site";
+              case OUTDATE ->
+                  isConfirmed(group, request, replica) && isOlder(replica)
+                      ? ""
+                      : "no confirmed failover has a newer replica at this site";
               case RELEASE_FROZEN_SOURCE ->
                   world
                           .guestsOf(replica.resource())
@@ -91,6 +95,12 @@ final class ConsentRules {
               case DEMOTE, RECONNECT, CONNECT, VERIFY, RESYNC -> "";
             })
         .orElse("");
+  }
+
+  private static boolean isOlder(Replica replica) {
+    return replica.resource().replicas().stream()
+        .anyMatch(
+            other -> other.site().equals(replica.site()) && other.content() > replica.content());
   }
 
   private boolean isConfirmed(Group group, DrbdActionRequest request, Replica replica) {

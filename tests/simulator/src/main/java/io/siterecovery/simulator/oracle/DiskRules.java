@@ -174,13 +174,17 @@ final class DiskRules {
         .anyMatch(claim -> !guest.disk(claim).equals(world.disk(machine, claim)));
   }
 
-  /** A user has deleted the VM, and no site has a copy that could start. */
-  private boolean isDeleted(Machine machine) {
+  /**
+   * A user has deleted the VM at the active site, so nothing says which disks its copy should have.
+   * {@link #checkStep} still applies if that copy starts.
+   */
+  private boolean isDeleted(Group group, Machine machine) {
     return truth.users().hasUnmarked(machine)
-        && world
-            .servers()
-            .allMatch(server ->
-                server
+        && Stream.of(World.EAST, World.WEST)
+            .filter(site -> truth.heldAt(group, site))
+            .allMatch(site ->
+                world
+                    .at(site)
                     .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
                     .isEmpty());
   }
@@ -201,7 +205,7 @@ final class DiskRules {
     for (Machine machine : group.machines()) {
       for (String claim : machine.claims()) {
         String disk = world.disk(machine, claim).name();
-        if (isDeleted(machine)
+        if (isDeleted(group, machine)
             || (truth.users().hasDeletedPvcOf(machine)
                 && isGoneAtActiveSite(group, machine, claim))) {
           continue;

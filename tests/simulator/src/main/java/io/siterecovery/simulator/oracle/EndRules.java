@@ -79,7 +79,6 @@ public final class EndRules {
   private Stream<Unrepaired> unrepaired(Group group, Machine machine, String site) {
     return machine.claims().stream()
         .map(pvc -> world.disk(machine, pvc))
-        .filter(disk -> !disk.hasDivergedWithin(site))
         .flatMap(disk -> disk.stuck().map(why -> disk.name() + ": " + why).stream())
         .map(state ->
             new Unrepaired(
@@ -294,10 +293,13 @@ public final class EndRules {
   }
 
   /**
-   * A user recreated the VM as halted, or stopped it before it had joined. The user must start it.
+   * A user recreated the VM as halted, stopped it before it had joined, or added it again while it
+   * was off. Adding a VM never starts it.
    */
   private boolean neverRan(Machine machine, String site, Stored vm) {
-    return (truth.users().hasUnmarked(machine) || truth.users().switches(machine, site) > 0)
+    return (truth.users().hasUnmarked(machine)
+            || truth.users().hasUnlisted(machine)
+            || truth.users().switches(machine, site) > 0)
         && isHalted(vm)
         && vm.annotation(ApiGroups.CLAIM).isEmpty();
   }
@@ -324,11 +326,8 @@ public final class EndRules {
       boolean exists =
           vm.filter(v -> !v.deleting()).map(v -> !neverRan(machine, site, v)).orElse(!mayBeAbsent);
       if (exists && !lives && should) {
-        Excuses excuses = truth.excuses();
         found.unless(
-            excuses
-                .waitsToJoin(group, machine, World.otherThan(site))
-                .or(() -> excuses.powerContested(group, machine, site)),
+            truth.excuses().waitsToJoin(group, machine, World.otherThan(site)),
             "DesiredVmsRun",
             machine + " is not running on its active site " + site);
       }

@@ -14,8 +14,6 @@ public enum Excuse {
   QUORUM_AT_LOST_SITE("The active site can lose its quorum with the standby site"),
   NEW_DISKS_UNSEEN("Disks that you replace just before a site is lost"),
 
-  POWER_CONTESTED("Another tool keeps stopping a VM"),
-
   LOCKED_AFTER_DRY_RUN("A dry run reserves nothing");
 
   private final String heading;

@@ -23,9 +23,6 @@ import java.util.stream.Stream;
  */
 record Excuses(World world, StoredState truth) {
 
-  /** The product starts a VM again this often before it gives up. */
-  private static final int RESTARTS = 3;
-
   static Optional<Excuse> when(boolean holds, Excuse excuse) {
     return holds ? Optional.of(excuse) : Optional.empty();
   }
@@ -104,18 +101,6 @@ record Excuses(World world, StoredState truth) {
             || (other.content() == cut.content()
                 && other.upToDate()
                 && (other.hasQuorum() || !cut.hasQuorum())));
-  }
-
-  /** Users have switched the VM more often than the product switches it back, and it says so. */
-  Optional<Excuse> powerContested(Group group, Machine machine, String site) {
-    boolean isReported =
-        statuses(group)
-            .flatMap(status -> status.path("findings").valueStream())
-            .anyMatch(finding ->
-                finding.path("reason").asText().equals("PowerContested")
-                    && finding.path("details").toString().contains(machine.name()));
-    return when(
-        truth.users().switches(machine, site) > RESTARTS && isReported, Excuse.POWER_CONTESTED);
   }
 
   /** The group has not had to fail over, and the lost site has taken a disk's quorum with it. */

@@ -289,7 +289,6 @@ public final class RescueRules {
     if (time.getAsLong() - since > SOON) {
       found.unless(
           survivorsCutOff(machine, lastStatusMessage(group))
-              .or(() -> waitsForCutOffVm(group))
               .or(() ->
                   truth
                       .excuses()
@@ -334,16 +333,6 @@ public final class RescueRules {
         .survivorsCutOff(machine, target)
         // Without other faults, the agents' reports show that another replica is as recent.
         .or(() -> excuses.outdatedSurvivorCutOff(machine, target, message).filter(_ -> !wasCalm));
-  }
-
-  /** A Failover keeps its lock while it waits for such a VM, so no other can recover the rest. */
-  private Optional<Excuse> waitsForCutOffVm(Group group) {
-    return group.machines().stream()
-        .filter(_ -> truth.ownership(group).flatMap(Ownership::lock).isPresent())
-        .filter(vm ->
-            truth.heldAt(group, target) && !truth.isLeftBehind(group, vm) && !obstacles().runs(vm))
-        .flatMap(vm -> truth.excuses().survivorsCutOff(vm, target).stream())
-        .findFirst();
   }
 
   private RecoveryObstacles obstacles() {

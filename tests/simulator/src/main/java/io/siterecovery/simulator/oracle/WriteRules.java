@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
+import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.ApiServer.Change;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
@@ -316,8 +317,23 @@ final class WriteRules {
         .filter(machine -> machine.name().equals(vm))
         .anyMatch(machine ->
             truth.isReleased(group, machine)
-                ? isAbsent || (isOffThere && world.kubeVirt(other).guest(machine).isEmpty())
+                ? isAbsent
+                    || (isOffThere && world.kubeVirt(other).guest(machine).isEmpty())
+                    || wasJustRecreated(machine, site)
                 : isAbsent && hasJustRejoined(machine));
+  }
+
+  /**
+   * Two API servers share no transaction, so a user can recreate the VM at the other site after the
+   * control plane has found it missing. That starts nothing here as long as this copy is halted.
+   */
+  private boolean wasJustRecreated(Machine machine, String site) {
+    ApiServer other = world.at(World.otherThan(site));
+    ObjectKey key =
+        new ObjectKey(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name());
+    return truth.users().hasUnmarked(machine)
+        && other.get(key).filter(vm -> now.getAsLong() - other.createdAt(vm) < STALE).isPresent()
+        && world.at(site).get(key).filter(WriteRules::halted).isPresent();
   }
 
   /** A write may have been decided while the VM was still out of its group. */

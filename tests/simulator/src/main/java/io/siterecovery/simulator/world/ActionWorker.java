@@ -209,6 +209,7 @@ public final class ActionWorker {
                 finish(request, true);
               };
           case DEMOTE -> () -> finish(request, drbd.secondary(replica));
+          case OUTDATE -> () -> finish(request, drbd.outdate(replica));
           case CONNECT ->
               () -> peer.ifPresent(p -> finish(request, drbd.connect(replica, p, false)));
           case RECONNECT ->

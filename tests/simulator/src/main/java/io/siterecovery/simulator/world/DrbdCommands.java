@@ -71,6 +71,15 @@ public final class DrbdCommands {
     resource.touched(replica);
   }
 
+  /** {@code outdate}, which DRBD refuses on a Primary. */
+  public boolean outdate(Replica replica) {
+    if (!replica.primary && (replica.upToDate() || replica.isConsistent())) {
+      replica.worsens(DiskState.OUTDATED, events.micros());
+      resource.touched(replica);
+    }
+    return !replica.primary;
+  }
+
   /** {@code disconnect}. The peer waits for the next connection. */
   public void disconnect(Replica replica, Replica peer) {
     Link link = replica.to(peer);

@@ -395,11 +395,6 @@ public final class DrbdResource {
     return replicas.stream().anyMatch(Replica::hasDeadLink);
   }
 
-  /** Whether two replicas of one site have a split brain, which only a user can settle. */
-  public boolean hasDivergedWithin(String site) {
-    return disksAt(site).anyMatch(a -> disksAt(site).anyMatch(a::hasDivergedFrom));
-  }
-
   /** A state that DRBD does not leave without a command; empty if there is none. */
   public Optional<String> stuck() {
     if (isApart()) {

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group.model;
 
 import io.siterecovery.model.Condition;
+import io.siterecovery.model.UserText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -19,9 +20,8 @@ public final class GroupConditions {
    * adds for each object.
    */
   public static Condition condition(String type, String status, String reason, String message) {
-    String shown =
-        message.length() <= MAX_MESSAGE ? message : message.substring(0, MAX_MESSAGE - 1) + "…";
-    return new Condition(type, status, reason, shown, null, null);
+    return new Condition(
+        type, status, reason, UserText.shortened(message, MAX_MESSAGE), null, null);
   }
 
   /** Completes new conditions, preserving lastTransitionTime where the status is unchanged. */

@@ -252,14 +252,11 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
   }
 
   /**
-   * A VM that is restarting counts as running, and so does one that is still shutting down. One
-   * that waits for the disks of its namesake, as after a GitOps tool has applied it at both sites,
-   * does not.
+   * A VM that is restarting counts as running. One that waits for the disks of its namesake, as
+   * after a GitOps tool has applied it at both sites, does not.
    */
   private static boolean runs(Member vm, Member namesake) {
-    return isOn(vm)
-        ? vm.power() == Power.UP || !isOn(namesake)
-        : vm.isTerminating() && !isOn(namesake);
+    return isOn(vm) && (vm.power() == Power.UP || !isOn(namesake));
   }
 
   private static boolean isOn(Member member) {

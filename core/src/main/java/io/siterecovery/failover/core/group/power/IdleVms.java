@@ -112,10 +112,11 @@ public record IdleVms(GroupObservation observed) {
 
   /**
    * Whether another tool has switched the VM against the group's {@code desiredState} so often that
-   * it is no longer switched back.
+   * it is not switched back yet.
    */
   boolean isLeftAlone(Member member) {
-    return isSwitchedByOthers(member) && PowerConflict.of(member, observed.now()).isLeftAlone();
+    return isSwitchedByOthers(member)
+        && observed.now().isBefore(PowerConflict.of(member, observed.now()).due());
   }
 
   /**

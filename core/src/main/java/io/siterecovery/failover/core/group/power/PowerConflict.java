@@ -2,7 +2,6 @@ package io.siterecovery.failover.core.group.power;
 
 import io.siterecovery.failover.core.group.model.GroupConditions;
 import io.siterecovery.failover.core.group.model.GroupObservation;
-import io.siterecovery.failover.core.group.model.GroupObservation.Site;
 import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.model.PowerSwitch;
 import io.siterecovery.model.ApiGroups;
@@ -10,13 +9,16 @@ import io.siterecovery.model.Condition;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Counts how often a VM's power state was reset to the group's {@code desiredState}. A GitOps tool
- * that reverts every reset would reboot the VM forever, so Site Recovery gives up after {@value
- * #LIMIT} attempts.
+ * Counts how often a VM's power state was reset to the group's {@code desiredState}. A tool that
+ * reverts every reset would keep the VM rebooting, so after {@value #LIMIT} resets each further one
+ * waits twice as long, as Kubernetes does with a container that keeps crashing.
  *
  * @param count restarts from zero after a day without a reset
  * @param last time of the last reset
@@ -25,6 +27,8 @@ public record PowerConflict(int count, Instant last) {
 
   public static final int LIMIT = 3;
 
+  private static final Duration FIRST_DELAY = Duration.ofSeconds(10);
+  private static final Duration MAX_DELAY = Duration.ofHours(1);
   private static final Duration RESET_AFTER = Duration.ofDays(1);
 
   private static final PowerConflict NONE = new PowerConflict(0, Instant.EPOCH);
@@ -49,8 +53,26 @@ public record PowerConflict(int count, Instant last) {
     }
   }
 
-  boolean isLeftAlone() {
-    return count >= LIMIT;
+  /** The earliest time for the next reset. */
+  Instant due() {
+    if (count < LIMIT) {
+      return Instant.EPOCH;
+    }
+    Duration delay = FIRST_DELAY.multipliedBy(1L << Math.min(count - LIMIT, Short.SIZE));
+    return last.plus(Collections.min(List.of(delay, MAX_DELAY)));
+  }
+
+  /** When the next of the group's delayed resets is due. */
+  public static Optional<Instant> nextDue(GroupObservation observed) {
+    return members(observed)
+        .map(member -> of(member, observed.now()).due())
+        .filter(observed.now()::isBefore)
+        .min(Comparator.naturalOrder());
+  }
+
+  private static Stream<Member> members(GroupObservation observed) {
+    return observed.activeSite().flatMap(observed::site).stream()
+        .flatMap(site -> site.members().stream());
   }
 
   /** The annotation for the write that switches the VM back once more. */
@@ -60,8 +82,8 @@ public record PowerConflict(int count, Instant last) {
 
   public static Optional<Condition> condition(GroupObservation observed) {
     List<String> alone =
-        observed.activeSite().flatMap(observed::site).map(Site::members).orElse(List.of()).stream()
-            .filter(member -> of(member, observed.now()).isLeftAlone())
+        members(observed)
+            .filter(member -> of(member, observed.now()).count() >= LIMIT)
             .filter(member -> differsFromDesiredState(observed, member))
             .map(Member::name)
             .toList();
@@ -73,7 +95,7 @@ public record PowerConflict(int count, Instant last) {
                 "True",
                 "SwitchedBack",
                 ("another tool keeps overriding the group's desiredState for these VMs,"
-                        + " so their power state is no longer enforced: %s. Remove runStrategy"
+                        + " so their power state is restored only after a delay, which grows to an hour: %s. Remove runStrategy"
                         + " and running from the manifests that tool applies, or set"
                         + " vmPower: Owner")
                     .formatted(String.join(", ", alone))));

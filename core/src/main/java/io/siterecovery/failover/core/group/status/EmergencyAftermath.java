@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.group.power.DrbdRepairs;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.repair.BlockDifference;
+import io.siterecovery.failover.core.repair.Divergence;
 import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.repair.DrbdCommands;
 import io.siterecovery.failover.core.repair.RefusedLinks;
@@ -147,6 +148,17 @@ final class EmergencyAftermath {
     if (repair.isUndecided()) {
       return "replicas are StandAlone, and the node agents report no cause. Check the kernel log (dmesg). Only if it shows a split brain and you want to keep the data on %s, run %s"
           .formatted(active, step);
+    }
+    List<String> ownLosers =
+        repair.diverged().stream()
+            .map(Divergence::loser)
+            .filter(loser -> loser.cluster().equals(active))
+            .map(NodeReport::node)
+            .distinct()
+            .toList();
+    if (!ownLosers.isEmpty()) {
+      return "split brain: nodes of %s were written to while disconnected from each other, so DRBD refuses to reconnect them. To keep the replica that is in use, or else the one that has written most, and discard what was written on %s, run %s"
+          .formatted(active, UserText.names(ownLosers, node -> node), step);
     }
     return repair.diverged().isEmpty()
         ? "replicas are StandAlone, but not because of a split brain. Find the cause, such as mismatched options, in the kernel log (dmesg), fix it, and run "

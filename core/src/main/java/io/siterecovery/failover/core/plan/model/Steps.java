@@ -6,6 +6,7 @@ import io.siterecovery.model.RecoveryPlanSpec.GroupRef;
 import io.siterecovery.model.RecoveryRunStatus;
 import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
+import io.siterecovery.model.UserText;
 
 /**
  * Names the steps of a run, and reads their state. Plans, runs and forecasts must agree on both.
@@ -40,8 +41,7 @@ public final class Steps {
 
   /** Cuts a text to the length that a step's message may have. */
   public static String shortened(String text) {
-    int limit = RecoveryRunStatus.MAX_STEP_MESSAGE;
-    return text.length() <= limit ? text : text.substring(0, limit - 3) + "...";
+    return UserText.shortened(text, RecoveryRunStatus.MAX_STEP_MESSAGE);
   }
 
   private Steps() {}

@@ -23,6 +23,7 @@ import io.siterecovery.model.RecoveryRunStatus.Step;
 import io.siterecovery.model.RecoveryRunStatus.StepState;
 import io.siterecovery.model.ResourceJson;
 import io.siterecovery.model.TestFailoverStatus;
+import io.siterecovery.model.UserText;
 import io.siterecovery.model.crd.Names;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -255,7 +256,7 @@ final class GroupOutcomes {
     int limit = GroupOutcome.MAX_MESSAGE;
     return message == null || message.length() <= limit
         ? vm
-        : new Vm(vm.name(), vm.result(), message.substring(0, limit - 3) + "...");
+        : new Vm(vm.name(), vm.result(), UserText.shortened(message, limit));
   }
 
   /** Leaves only the numbers of the groups whose VMs no longer fit into a run. */
