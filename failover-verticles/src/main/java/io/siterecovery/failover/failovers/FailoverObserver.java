@@ -1,5 +1,6 @@
 package io.siterecovery.failover.failovers;
 
+import io.siterecovery.failover.core.failover.Preemption;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
@@ -65,7 +66,8 @@ public final class FailoverObserver {
         stored.limits(),
         concurrencyLimit(),
         lockBeingReleased(subject),
-        subject instanceof Subject.Known(var group, _, _) && views.hasHold(group));
+        subject instanceof Subject.Known(var group, var observed, _)
+            && views.lockHolder(group).filter(holder -> Preemption.yields(holder, request, observed, now)).isPresent());
   }
 
   /** The group that a Failover has locked, even if its status does not name the group yet. */

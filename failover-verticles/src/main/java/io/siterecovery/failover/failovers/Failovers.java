@@ -447,8 +447,10 @@ public final class Failovers implements Capability {
   private Observation observe(
       Active state, GroupObservation group, FailoverMemory memory, FailoverRequest request) {
     boolean cancelled = request.isCancelled();
+    boolean mayYield =
+        request.hasHold() || (state instanceof FailoverState.StartingVms && !state.accepted().isConfirmed());
     Hold hold =
-        !request.hasHold() ? Hold.NONE : isEmergencyQueued(group) ? Hold.PREEMPTED : Hold.SET;
+        mayYield && isEmergencyQueued(group) ? Hold.PREEMPTED : request.hasHold() ? Hold.SET : Hold.NONE;
     Observation observed = observer.observe(state.accepted(), group, memory, cancelled, hold);
     if (memory.inspection == null || StepScope.of(state, observed).source().allStopped()) {
       return observed;

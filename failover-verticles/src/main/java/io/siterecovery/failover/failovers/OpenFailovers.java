@@ -105,7 +105,7 @@ final class OpenFailovers {
       awaitingHeartbeats.clear();
     }
     Set<String> names = changed.stream().map(GroupId::name).collect(Collectors.toSet());
-    // A held failover gives way to an emergency failover of its group.
+    // A failover may have to give way to an emergency failover of its group.
     Set<String> contested =
         concerned.stream()
             .filter(groups::containsKey)
@@ -113,7 +113,7 @@ final class OpenFailovers {
             .map(groups::get)
             .collect(Collectors.toSet());
     groups.forEach((name, group) -> {
-      if (names.contains(group) || (contested.contains(group) && hasHold(name))) {
+      if (names.contains(group) || contested.contains(group)) {
         concerned.add(name);
       }
     });
@@ -128,10 +128,6 @@ final class OpenFailovers {
         .map(failover -> new ChildFailover(failover.fact()))
         .filter(ChildFailover::isHeld)
         .isPresent();
-  }
-
-  private boolean hasHold(String name) {
-    return spec(name).map(FailoverSpec::hold).orElse(false);
   }
 
   private Optional<FailoverSpec> spec(String name) {

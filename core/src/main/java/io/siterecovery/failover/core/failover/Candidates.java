@@ -138,6 +138,9 @@ record Candidates(
     if (!Readiness.isReachable(part, target)) {
       return new FailoverCheck.NotYet(Readiness.targetUnavailable(target, observed.clusters()));
     }
+    if (part.refused().isPresent()) {
+      return new FailoverCheck.NotYet(part.refused().get());
+    }
     if (!part.missingAtTarget().isEmpty()) {
       Refusal missing = Readiness.resourcesMissing(group.group(), target, part.missingAtTarget());
       boolean mayCome =

@@ -59,7 +59,7 @@ public record Observation(
   public enum Hold {
     NONE,
     SET,
-    /** It is set, and an emergency failover of the group waits for the lock. */
+    /** The Failover has to give way to an emergency failover; see {@link Preemption}. */
     PREEMPTED
   }
 

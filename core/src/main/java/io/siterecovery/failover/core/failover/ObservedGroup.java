@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param missingAtTarget resources that the target needs and does not have
  * @param replication what DRBD reports about the group's disks
  * @param syncing the missing resources are being synced to the target
- * @param refused why planned failovers are refused, whatever the state of the VMs
+ * @param refused why this type of failover is refused, whatever the state of the VMs
  * @param frozen evidence that the GroupOwnership is outdated; empty if there is none
  * @param remarks additional messages for a dry run
  * @param stuck what prevents VMs from stopping at the source

@@ -79,8 +79,8 @@ public final class Preflight {
    * @param queueReason why planned failovers are being queued; emergency failovers never are
    * @param withNotRecovered names a finished failover that still holds the group's lock and is
    *     about to release it
-   * @param lockYields the Failover with the group's lock has a hold, so it ends as soon as an
-   *     emergency failover is queued behind it
+   * @param lockYields the Failover with the group's lock ends as soon as this request is queued
+   *     behind it, as {@link Preemption} decides
    */
   public record Observed(
       Instant now,
@@ -207,7 +207,7 @@ public final class Preflight {
         && observed.lockYields()
         && request.isEmergency()
         && !request.isReprotect()) {
-      // Only an emergency failover that would be accepted may end the hold.
+      // Only an emergency failover that would be accepted may end the other one.
       FailoverState unlocked = byOwner(pending, request, observed, target, known);
       return switch (unlocked) {
         case FailoverState.Active _ -> pending.queuedAt(observed.now());

@@ -45,11 +45,11 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
         Stream.concat(all.removed().stream(), out.stream()).collect(Collectors.toSet()));
   }
 
-  /** Nodes whose disks are incomplete while another usable replica of the target is complete. */
+  /** Nodes whose disks are incomplete while a replica that is not skipped is complete. */
   private Stream<String> resyncing() {
-    List<String> incomplete =
-        replicas.usable().stream().filter(r -> !isComplete(r)).map(NodeReport::node).toList();
-    return incomplete.size() < replicas.usable().size() ? incomplete.stream() : Stream.empty();
+    boolean hasComplete =
+        replicas.usable().stream().anyMatch(r -> isComplete(r) && isolated().noneMatch(r.node()::equals));
+    return replicas.usable().stream().filter(r -> hasComplete && !isComplete(r)).map(NodeReport::node);
   }
 
   /**

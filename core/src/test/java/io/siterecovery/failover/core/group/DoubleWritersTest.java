@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group;
 
+import io.siterecovery.failover.core.failover.Refusal;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
@@ -172,18 +173,19 @@ class DoubleWritersTest extends GroupScene {
     assertThat(preflightInput(false).refused().orElseThrow().message())
         .startsWith("VMs are running at both sites on the same disk")
         .contains("Next: Stop vm on cluster2 now");
-    assertThat(preflightInput(true).refused()).as("an emergency").isEmpty();
+    assertThat(preflightInput(true).refused().map(Refusal::reason)).as("an emergency").isNotEqualTo(Optional.of("SplitBrainSuspected"));
 
     second.role = Role.SECONDARY;
     source.down();
     assertThat(preflightInput(false).refused()).isEmpty();
   }
 
-  @Test
-  void a_group_without_members_does_not_leave_a_site_where_its_vm_runs() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_group_without_members_does_not_leave_a_site_where_its_vm_runs(boolean emergency) {
     second.role = Role.SECONDARY;
 
-    assertThat(preflightInput(false).refused().orElseThrow().message())
+    assertThat(preflightInput(emergency).refused().orElseThrow().message())
         .startsWith("no VM has joined the group, so a failover would leave its VMs on cluster1")
         .contains("VM vm runs on the standby site cluster2");
   }

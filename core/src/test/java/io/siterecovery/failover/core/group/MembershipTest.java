@@ -153,13 +153,17 @@ class MembershipTest extends GroupScene {
   }
 
   @Test
-  void so_does_one_whose_guest_is_still_shown_at_the_site_that_has_fenced_it() {
+  void so_does_one_that_was_left_at_a_reachable_site() {
     ownership = Optional.of(MOVED);
     source.up().fenced(MOVED).fencedDisks = DISK;
     target.fenced(AT_SOURCE).copyDesires = "running";
     assertThat(observe().notRecoveredAt(TARGET)).containsExactly("vm");
 
     source.down();
+    assertThat(observe().notRecoveredAt(TARGET)).as("its disks may differ").containsExactly("vm");
+    assertThat(membership().updated().hasMember("vm")).isFalse();
+
+    source.exists = false;
     assertThat(observe().notRecoveredAt(TARGET)).isEmpty();
     assertThat(membership().updated().hasMember("vm")).isTrue();
   }

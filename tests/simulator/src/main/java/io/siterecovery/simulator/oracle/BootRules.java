@@ -157,6 +157,7 @@ final class BootRules {
     return group.machines().stream()
         .filter(other -> !other.equals(machine))
         .filter(other -> truth.isMember(group, other))
+        .filter(other -> truth.hasJoined(group, other) || !truth.mayNotHaveJoined(group, other))
         .filter(other -> !truth.isLeftBehind(group, other));
   }
 

@@ -77,14 +77,26 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
   }
 
   /**
-   * VMs that were added after the group had left the site that had them last. They may be running
-   * there, so they join through a failover that verifies them.
+   * Whether a VM that is being added was left at the other site when the group came here. Its data
+   * there may be newer, or on other disks.
+   */
+  private boolean wasLeftAtStandby(String vm) {
+    return wasLastAtLostSite(vm)
+        || (isAtRest()
+            && ownership.members().isPresent()
+            && active.fences(vm)
+            && at(standby, vm).vm().isPresent());
+  }
+
+  /**
+   * VMs that were added after the group had left the site that had them last. They join through a
+   * failover that verifies them.
    */
   public Set<String> unverified() {
     return active.members().stream()
         .filter(member -> member.vm().isPresent() && member.takenBy().isEmpty())
         .map(Member::name)
-        .filter(vm -> wasLastAtLostSite(vm) && !isMember(vm))
+        .filter(vm -> wasLeftAtStandby(vm) && !isMember(vm))
         .collect(Collectors.toSet());
   }
 
@@ -120,7 +132,7 @@ public record Membership(Ownership ownership, Site active, Site standby, Fencing
 
   private boolean mayJoin(String vm) {
     Member copy = at(standby, vm);
-    return standby.fencesAll(copy) && copy.power() == Power.DOWN && !wasLastAtLostSite(vm);
+    return standby.fencesAll(copy) && copy.power() == Power.DOWN && !wasLeftAtStandby(vm);
   }
 
   private Set<String> claims(String vm) {

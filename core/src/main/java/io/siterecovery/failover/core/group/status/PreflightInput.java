@@ -71,7 +71,7 @@ record PreflightInput(
         sides,
         observed.replication(),
         target.filter(sync::isBeingCopiedTo).isPresent(),
-        emergency ? Optional.empty() : readiness.get().refusal(),
+        emergency ? readiness.get().nothingToMove() : readiness.get().refusal(),
         observed.frozenBy(),
         remarks(target, emergency, start),
         target.map(to -> StuckVms.of(observed, to)).orElse(StopObstacles.NOTHING),

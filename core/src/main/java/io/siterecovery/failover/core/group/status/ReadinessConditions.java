@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.group.status;
 
+import io.siterecovery.failover.core.group.model.PendingMembers;
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.failover.core.definition.SyncProblem;
@@ -163,15 +164,18 @@ record ReadinessConditions(
   }
 
   /**
-   * A group without members may follow its VMs to the standby site. If one of them also runs at the
-   * active site, nothing would be verified, and the status would then advise stopping that guest.
+   * Why no failover may move a group without members, for which nothing would be verified. It may
+   * only follow its VMs to the standby site. If one of them also runs at the active site, the status
+   * would then advise stopping that guest.
    */
-  private Optional<Refusal> nothingToMove() {
+  Optional<Refusal> nothingToMove() {
+    PendingMembers pending = observed.restrictions().pending();
     return observed.restrictions().unjoined().stream()
         .filter(_ -> !observed.hasMembers())
         .flatMap(vms -> vms.sites().stream())
         .filter(site -> observed.activeSite().equals(Optional.of(site.cluster())))
-        .filter(site -> site.members().stream().anyMatch(vm -> vm.power() == Power.UP))
+        .filter(site ->
+            site.members().stream().anyMatch(vm -> vm.power() == Power.UP || pending.runsAt(site.cluster(), vm.name())))
         .findFirst()
         .map(site ->
             new Refusal(
@@ -179,9 +183,7 @@ record ReadinessConditions(
                 "no VM has joined the group, so a failover would leave its VMs on "
                     + site.cluster(),
                 "let the VMs join first",
-                observed.restrictions().pending().unprotected().stream()
-                    .map(UnprotectedVm::message)
-                    .toList()));
+                pending.unprotected().stream().map(UnprotectedVm::message).toList()));
   }
 
   private Optional<Refusal> fenceNotEnforced() {

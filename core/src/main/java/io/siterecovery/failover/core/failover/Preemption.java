@@ -1,0 +1,40 @@
+package io.siterecovery.failover.core.failover;
+
+import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.core.proof.EmergencyProof;
+import java.time.Instant;
+import java.util.Set;
+
+/**
+ * Decides whether the Failover that has a group's lock gives way to an emergency failover.
+ *
+ * <p>One with a hold always does. So does one that waits for VMs which cannot start without a
+ * forced promotion, if it may not force one and the new request may. That happens when the source
+ * is lost just after the transfer. Any other second request would only take the first one's result
+ * away from its user.
+ */
+public final class Preemption {
+
+  public static boolean yields(
+      CustomResourceFact holder, FailoverRequest request, ObservedGroup group, Instant now) {
+    return holder.spec().path("hold").asBoolean()
+        || (request.isEmergency()
+            && request.isForced()
+            && startsVmsUnconfirmed(holder)
+            && needsPromotion(group, now));
+  }
+
+  private static boolean startsVmsUnconfirmed(CustomResourceFact holder) {
+    return holder.status().path("step").asText().equals(FailoverStep.STARTING_VMS.value())
+        && !(holder.spec().path("failoverType").asText().equals("emergency")
+            && holder.spec().path("force").asBoolean());
+  }
+
+  private static boolean needsPromotion(ObservedGroup group, Instant now) {
+    return group.ownership().flatMap(ownership -> ownership.owner().home()).stream()
+        .flatMap(site -> EmergencyProof.commandsAt(site, group.replication(), Set.of(), now).stream())
+        .anyMatch(PendingCommands::isPromotion);
+  }
+
+  private Preemption() {}
+}
