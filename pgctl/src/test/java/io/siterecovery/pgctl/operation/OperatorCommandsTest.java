@@ -28,7 +28,7 @@ class OperatorCommandsTest {
   @Test
   void a_status_without_manual_commands_is_read_from_its_operation() {
     ObjectNode status = ResourceJson.mapper().createObjectNode();
-    status.withArray("/operation/commands").add("on n1, which has older data: drbdadm down a");
+    status.withArray("/operation/commands").add("on n1, which may have older data: drbdadm down a");
 
     assertThat(
             OperatorCommands.of(ResourceJson.read("status", status, FailoverStatus.class))

@@ -37,7 +37,7 @@ final class Rescuer extends ScheduledActions {
 
   private static final Pattern COMMAND =
       Pattern.compile(
-          "on (\\S+)(?:, which has older data)?: "
+          "on (\\S+)(?:, which may have older data)?: "
               + "drbdadm (primary --force|secondary --force|secondary|down) ([\\w-]+)");
 
   private static final Pattern RECONNECT =

@@ -27,8 +27,7 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
     LostPeers lostPeers = replicas.lostPeers();
     Stream<String> passedOver =
         replicas.hasEnoughUsable()
-            ? Stream.of(replicas.problems().stream().map(Problem::node), resyncing(), isolated())
-                .flatMap(nodes -> nodes)
+            ? Stream.concat(replicas.problems().stream().map(Problem::node), resyncing())
             : replicas.hostsWithPermanentProblems().stream();
     Set<String> out =
         Stream.of(
@@ -45,24 +44,11 @@ record RemainingReplication(Replication all, TargetReplicas replicas) {
         Stream.concat(all.removed().stream(), out.stream()).collect(Collectors.toSet()));
   }
 
-  /** Nodes whose disks are incomplete while a replica that is not skipped is complete. */
+  /** Nodes whose disks are incomplete while another usable replica of the target is complete. */
   private Stream<String> resyncing() {
-    boolean hasComplete =
-        replicas.usable().stream().anyMatch(r -> isComplete(r) && isolated().noneMatch(r.node()::equals));
-    return replicas.usable().stream().filter(r -> hasComplete && !isComplete(r)).map(NodeReport::node);
-  }
-
-  /**
-   * Nodes that have lost every peer and cannot write, while a usable replica still has the source.
-   */
-  private Stream<String> isolated() {
-    if (replicas.usable().stream().noneMatch(replicas::isConnectedToSource)) {
-      return Stream.empty();
-    }
-    return replicas.usable().stream()
-        .filter(r -> !replicas.acceptsWrites(r))
-        .filter(r -> r.state().peers().stream().noneMatch(p -> p.connection().is(CONNECTED)))
-        .map(NodeReport::node);
+    List<String> incomplete =
+        replicas.usable().stream().filter(r -> !isComplete(r)).map(NodeReport::node).toList();
+    return incomplete.size() < replicas.usable().size() ? incomplete.stream() : Stream.empty();
   }
 
   private boolean isComplete(NodeReport report) {

@@ -1,5 +1,7 @@
 package io.siterecovery.failover.core.proof;
 
+import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
 import static io.siterecovery.events.drbd.DiskState.CONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.DISKLESS;
@@ -61,8 +63,8 @@ import java.util.stream.Stream;
  *       how old its data is.
  *   <li>{@link ReplicaProblems} checks each reporting replica in turn. Those that pass are usable
  *       so far.
- *   <li>A usable replica that {@link DataAge} shows to be older than another is set aside. If DRBD
- *       would still let a VM start from it, it has to be taken down first ({@link
+ *   <li>A usable replica that {@link DataAge} shows to be older than another is set aside, and so is an isolated one while
+ *       another has the source. If DRBD would still let a VM start from it, it has to be outdated first ({@link
  *       #olderOnesThatStart}).
  *   <li>{@link SilentNodes} says which of the replicas without a current report are awaited,
  *       because they may have newer data.
@@ -97,7 +99,7 @@ final class TargetReplicas {
   /** Replicas that may have the newest data, on nodes whose agent alone has failed. */
   private final List<NodeReport> awaited;
 
-  /** Replicas that lack writes which another host of the target has. */
+  /** Replicas that lack writes which another host of the target has, or may lack them. */
   private final List<NodeReport> older = new ArrayList<>();
 
   /** Nodes with a permanent problem. They are skipped, because another may soon be usable. */
@@ -121,6 +123,7 @@ final class TargetReplicas {
     notReporting.forEach(this::noteSilence);
     reporting.forEach(this::assess);
     setOlderOnesAside();
+    setIsolatedOnesAside();
     this.awaited =
         notReporting.stream()
             .filter(report -> disks(report).allMatch(TargetReplicas::mayBeLatest))
@@ -227,15 +230,34 @@ final class TargetReplicas {
           .filter(other -> disks(other).allMatch(TargetReplicas::mayBeLatest))
           .filter(other -> age.isOlder(report, other))
           .findFirst()
-          .ifPresent(other -> setAside(report, other));
+          .map(newer -> new ReplicaIssue.OnLink(report.node(), newer.node(), LinkProblem.PEER_HAS_NEWER_DATA))
+          .ifPresent(issue -> setAside(report, issue));
     }
   }
 
-  private void setAside(NodeReport report, NodeReport newer) {
+  /**
+   * A replica that is still connected to a reachable source can be verified against it. One that has
+   * lost every peer cannot.
+   */
+  private void setIsolatedOnesAside() {
+    if (!situation.confirmed() || !situation.sourceReachable()) {
+      return;
+    }
+    List<String> verifiable = usable.stream().filter(this::isConnectedToSource).map(NodeReport::node).toList();
+    for (NodeReport report : List.copyOf(usable)) {
+      List<Peer> peers = report.state().peers();
+      peers.stream()
+          .filter(peer -> verifiable.contains(peer.name()))
+          .filter(_ -> peers.stream().noneMatch(peer -> peer.connection().is(CONNECTED)))
+          .findFirst()
+          .map(peer -> new ReplicaIssue.NotConnected(report.node(), peer.name(), peer.connection().text()))
+          .ifPresent(issue -> setAside(report, issue));
+    }
+  }
+
+  private void setAside(NodeReport report, ReplicaIssue issue) {
     usable.remove(report);
     older.add(report);
-    ReplicaIssue issue =
-        new ReplicaIssue.OnLink(report.node(), newer.node(), LinkProblem.PEER_HAS_NEWER_DATA);
     problems.add(new Problem(report.node(), issue, false, true));
   }
 

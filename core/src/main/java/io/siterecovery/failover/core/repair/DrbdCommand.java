@@ -76,7 +76,7 @@ public record DrbdCommand(
         Optional.of(DrbdAction.OUTDATE),
         Optional.empty(),
         Expected.NOTHING,
-        "on %s, which has older data: %s".formatted(replica.node(), tool(replica).down()));
+        "on %s, which may have older data: %s".formatted(replica.node(), tool(replica).down()));
   }
 
   public static DrbdCommand demote(NodeReport replica) {

@@ -141,7 +141,7 @@ class CutOffReplicasTest extends EmergencyScene {
     assertThat(evaluate().rule()).isEqualTo(Rule.F);
     assertThat(evaluate().commands())
         .extracting(DrbdCommand::text)
-        .containsExactly("on n2, which has older data: drbdadm down pvc-1");
+        .containsExactly("on n2, which may have older data: drbdadm down pvc-1");
     target.mayPromote = false;
     assertThat(evaluate().holds()).isTrue();
   }

@@ -80,9 +80,9 @@ final class ConsentRules {
                       ? ""
                       : "no user has confirmed a failover to this site";
               case OUTDATE ->
-                  isConfirmed(group, request, replica) && isOlder(replica)
+                  isConfirmed(group, request, replica) && hasNeighbor(replica)
                       ? ""
-                      : "no confirmed failover has a newer replica at this site";
+                      : "no confirmed failover has another replica at this site";
               case RELEASE_FROZEN_SOURCE ->
                   world
                           .guestsOf(replica.resource())
@@ -97,10 +97,11 @@ final class ConsentRules {
         .orElse("");
   }
 
-  private static boolean isOlder(Replica replica) {
+  /** StartsOnNewestReplica checks that the right one was chosen. */
+  private static boolean hasNeighbor(Replica replica) {
     return replica.resource().replicas().stream()
         .anyMatch(
-            other -> other.site().equals(replica.site()) && other.content() > replica.content());
+            other -> other.site().equals(replica.site()) && !other.equals(replica));
   }
 
   private boolean isConfirmed(Group group, DrbdActionRequest request, Replica replica) {
