@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class NodeReadinessTest {
@@ -32,6 +33,7 @@ class NodeReadinessTest {
   private static final ConnectionState CONNECTING = ConnectionState.CONNECTING;
 
   private ReplicationState replication = ReplicationState.ESTABLISHED;
+  private @Nullable Boolean mayPromote;
   private final NodeReadiness node = new NodeReadiness(T, Duration.ofMinutes(2));
 
   @Test
@@ -222,6 +224,15 @@ class NodeReadinessTest {
   }
 
   @Test
+  void a_former_primary_that_drbd_refuses_to_open_keeps_no_taint() {
+    begin(Set.of("r0"), "r0");
+    mayPromote = false;
+    look(T, state("r0", SECONDARY, CONNECTING));
+
+    assertThat(node.decide(LIMIT).tainted()).isFalse();
+  }
+
+  @Test
   void a_resource_that_is_primary_on_this_node_keeps_no_taint() {
     begin(Set.of("r0"), "r0");
     look(T, state("r0", PRIMARY, CONNECTING));
@@ -268,7 +279,7 @@ class NodeReadinessTest {
             .toArray(Peer[]::new));
   }
 
-  private static DrbdResourceState withPeers(String name, Role role, Peer... peers) {
+  private DrbdResourceState withPeers(String name, Role role, Peer... peers) {
     return new DrbdResourceState(
         "n",
         name,
@@ -278,7 +289,7 @@ class NodeReadinessTest {
         Word.of(role),
         List.of(),
         null,
-        null,
+        mayPromote,
         null,
         List.of(),
         List.of(peers));

@@ -1,6 +1,5 @@
 package io.siterecovery.failover.failovers;
 
-import io.siterecovery.failover.core.failover.Preemption;
 import io.siterecovery.events.cluster.FactKey;
 import io.siterecovery.failover.core.failover.AcceptedFailover;
 import io.siterecovery.failover.core.failover.FailoverRequest;
@@ -8,6 +7,7 @@ import io.siterecovery.failover.core.failover.FailoverStep;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup;
+import io.siterecovery.failover.core.failover.Preemption;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.failover.SimilarNames;
@@ -67,7 +67,11 @@ public final class FailoverObserver {
         concurrencyLimit(),
         lockBeingReleased(subject),
         subject instanceof Subject.Known(var group, var observed, _)
-            && views.lockHolder(group).filter(holder -> Preemption.yields(holder, request, observed, now)).isPresent());
+            && views
+                .lockHolder(group)
+                .filter(holder ->
+                    Preemption.yields(holder.spec(), holder.status(), request, observed, now))
+                .isPresent());
   }
 
   /** The group that a Failover has locked, even if its status does not name the group yet. */

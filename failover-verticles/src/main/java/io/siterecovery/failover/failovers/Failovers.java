@@ -448,9 +448,12 @@ public final class Failovers implements Capability {
       Active state, GroupObservation group, FailoverMemory memory, FailoverRequest request) {
     boolean cancelled = request.isCancelled();
     boolean mayYield =
-        request.hasHold() || (state instanceof FailoverState.StartingVms && !state.accepted().isConfirmed());
+        request.hasHold()
+            || (state instanceof FailoverState.StartingVms && !state.accepted().isConfirmed());
     Hold hold =
-        mayYield && isEmergencyQueued(group) ? Hold.PREEMPTED : request.hasHold() ? Hold.SET : Hold.NONE;
+        mayYield && isEmergencyQueued(group)
+            ? Hold.PREEMPTED
+            : request.hasHold() ? Hold.SET : Hold.NONE;
     Observation observed = observer.observe(state.accepted(), group, memory, cancelled, hold);
     if (memory.inspection == null || StepScope.of(state, observed).source().allStopped()) {
       return observed;

@@ -60,7 +60,7 @@ class HostileToolE2E {
         "wait",
         "--for=create",
         "validatingadmissionpolicybinding/site-recovery-fence-prod",
-        "--timeout=300s");
+        "--timeout=120s");
   }
 
   private String migrated(String manifest) {

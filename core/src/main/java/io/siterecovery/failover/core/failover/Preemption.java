@@ -1,6 +1,6 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.events.cluster.CustomResourceFact;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import java.time.Instant;
 import java.util.Set;
@@ -15,24 +15,26 @@ import java.util.Set;
  */
 public final class Preemption {
 
+  /** The spec and the status are those of the Failover that has the lock. */
   public static boolean yields(
-      CustomResourceFact holder, FailoverRequest request, ObservedGroup group, Instant now) {
-    return holder.spec().path("hold").asBoolean()
+      JsonNode spec, JsonNode status, FailoverRequest request, ObservedGroup group, Instant now) {
+    return spec.path("hold").asBoolean()
         || (request.isEmergency()
             && request.isForced()
-            && startsVmsUnconfirmed(holder)
+            && startsVmsUnconfirmed(spec, status)
             && needsPromotion(group, now));
   }
 
-  private static boolean startsVmsUnconfirmed(CustomResourceFact holder) {
-    return holder.status().path("step").asText().equals(FailoverStep.STARTING_VMS.value())
-        && !(holder.spec().path("failoverType").asText().equals("emergency")
-            && holder.spec().path("force").asBoolean());
+  private static boolean startsVmsUnconfirmed(JsonNode spec, JsonNode status) {
+    return status.path("step").asText().equals(FailoverStep.STARTING_VMS.value())
+        && !(spec.path("failoverType").asText().equals("emergency")
+            && spec.path("force").asBoolean());
   }
 
   private static boolean needsPromotion(ObservedGroup group, Instant now) {
     return group.ownership().flatMap(ownership -> ownership.owner().home()).stream()
-        .flatMap(site -> EmergencyProof.commandsAt(site, group.replication(), Set.of(), now).stream())
+        .flatMap(
+            site -> EmergencyProof.commandsAt(site, group.replication(), Set.of(), now).stream())
         .anyMatch(PendingCommands::isPromotion);
   }
 

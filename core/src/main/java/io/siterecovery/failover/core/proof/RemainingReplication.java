@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.proof;
 
-import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
 import static io.siterecovery.events.drbd.DiskState.DISKLESS;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 

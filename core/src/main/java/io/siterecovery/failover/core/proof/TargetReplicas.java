@@ -1,7 +1,6 @@
 package io.siterecovery.failover.core.proof;
 
 import static io.siterecovery.events.drbd.ConnectionState.CONNECTED;
-import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import static io.siterecovery.events.drbd.ConnectionState.STAND_ALONE;
 import static io.siterecovery.events.drbd.DiskState.CONSISTENT;
 import static io.siterecovery.events.drbd.DiskState.DISKLESS;
@@ -9,6 +8,7 @@ import static io.siterecovery.events.drbd.DiskState.OUTDATED;
 import static io.siterecovery.events.drbd.DiskState.UP_TO_DATE;
 import static io.siterecovery.events.drbd.Role.PRIMARY;
 
+import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.failover.core.proof.ReplicaProblems.Problem;
 import io.siterecovery.failover.core.refusal.ReplicaIssue;
@@ -63,9 +63,9 @@ import java.util.stream.Stream;
  *       how old its data is.
  *   <li>{@link ReplicaProblems} checks each reporting replica in turn. Those that pass are usable
  *       so far.
- *   <li>A usable replica that {@link DataAge} shows to be older than another is set aside, and so is an isolated one while
- *       another has the source. If DRBD would still let a VM start from it, it has to be outdated first ({@link
- *       #olderOnesThatStart}).
+ *   <li>A usable replica that {@link DataAge} shows to be older than another is set aside, and so
+ *       is an isolated one while another has the source. If DRBD would still let a VM start from
+ *       it, it has to be outdated first ({@link #olderOnesThatStart}).
  *   <li>{@link SilentNodes} says which of the replicas without a current report are awaited,
  *       because they may have newer data.
  *   <li>While no replica is usable but one may soon be, the problems of all nodes count as
@@ -230,27 +230,30 @@ final class TargetReplicas {
           .filter(other -> disks(other).allMatch(TargetReplicas::mayBeLatest))
           .filter(other -> age.isOlder(report, other))
           .findFirst()
-          .map(newer -> new ReplicaIssue.OnLink(report.node(), newer.node(), LinkProblem.PEER_HAS_NEWER_DATA))
+          .map(newer ->
+              new ReplicaIssue.OnLink(report.node(), newer.node(), LinkProblem.PEER_HAS_NEWER_DATA))
           .ifPresent(issue -> setAside(report, issue));
     }
   }
 
   /**
-   * A replica that is still connected to a reachable source can be verified against it. One that has
-   * lost every peer cannot.
+   * A replica that is still connected to a reachable source can be verified against it. One that
+   * has lost every peer cannot.
    */
   private void setIsolatedOnesAside() {
     if (!situation.confirmed() || !situation.sourceReachable()) {
       return;
     }
-    List<String> verifiable = usable.stream().filter(this::isConnectedToSource).map(NodeReport::node).toList();
+    List<String> verifiable =
+        usable.stream().filter(this::isConnectedToSource).map(NodeReport::node).toList();
     for (NodeReport report : List.copyOf(usable)) {
       List<Peer> peers = report.state().peers();
       peers.stream()
           .filter(peer -> verifiable.contains(peer.name()))
           .filter(_ -> peers.stream().noneMatch(peer -> peer.connection().is(CONNECTED)))
           .findFirst()
-          .map(peer -> new ReplicaIssue.NotConnected(report.node(), peer.name(), peer.connection().text()))
+          .map(peer ->
+              new ReplicaIssue.NotConnected(report.node(), peer.name(), peer.connection().text()))
           .ifPresent(issue -> setAside(report, issue));
     }
   }

@@ -253,6 +253,28 @@ class AgentActionsTest extends FailoverScene {
     assertThat(step(proving).next()).isEqualTo(proving);
   }
 
+  @Test
+  void an_older_replica_that_drbd_would_open_is_outdated_before_the_transfer() {
+    theSiteIsLost();
+    target.quorum = true;
+    target.to("n1").lastInSync = NOW.minusSeconds(3600);
+    source.to("n2").down(CONNECTING).outOfSync = 4096;
+    source.to("n3");
+    SampleReplica newer = new SampleReplica(TARGET, "n3");
+    newer.quorum = false;
+    newer.to("n1").down(CONNECTING).lastInSync = NOW.minusSeconds(60);
+    world.replication = replication(source.report(), target.report(), newer.report());
+
+    AwaitingOperator waiting =
+        (AwaitingOperator)
+            decide(new Proving(of(Kind.CONFIRMED_EMERGENCY), CLOSED_AT, LATER)).next();
+
+    assertThat(waiting.commands()).isEmpty();
+    assertThat(((RequestDrbdActions) decide(waiting).effects().getFirst()).commands())
+        .extracting(command -> command.action().orElseThrow() + " " + command.replica().node())
+        .containsExactly("REGAIN_QUORUM n3", "OUTDATE n2");
+  }
+
   private void theSiteIsLost() {
     world.source = SILENT;
     source.role = Role.PRIMARY;

@@ -60,6 +60,22 @@ class HeldDisksTest extends FailoverScene {
     assertThat(releases(TARGET, Kind.CONFIRMED_EMERGENCY)).isEmpty();
   }
 
+  @Test
+  void a_node_that_is_only_cut_off_is_passed_over_if_it_has_written_nothing() {
+    state = NodeState.READY;
+    n3.heardAt = NOW;
+    SampleReplica.Link link = n3.to("n2").down(ConnectionState.CONNECTING);
+    assertThat(releases(SOURCE, Kind.CONFIRMED_EMERGENCY))
+        .as("its generation is unknown")
+        .isEmpty();
+
+    link.generation = SampleReplica.WROTE_ALONE;
+    assertThat(releases(SOURCE, Kind.CONFIRMED_EMERGENCY)).isEmpty();
+
+    link.generation = SampleReplica.WROTE_NOTHING;
+    assertThat(releases(SOURCE, Kind.CONFIRMED_EMERGENCY)).hasSize(1);
+  }
+
   private List<Effect> releases(ClusterId from, Kind kind) {
     world.replication = replication(n2.report(), n3.report()).withNodes(Map.of("n3", state));
     AcceptedFailover failover =

@@ -154,6 +154,16 @@ class HoldTest extends FailoverScene {
   }
 
   @Test
+  void a_failover_that_is_starting_its_vms_gives_way_too() {
+    world.ownership = GRANTED;
+    world.hold = Hold.PREEMPTED;
+
+    assertThat(decide(started(List.of(), LATER)).next())
+        .isInstanceOfSatisfying(
+            Failed.class, f -> assertThat(f.why().reason()).isEqualTo("Preempted"));
+  }
+
+  @Test
   void it_gives_way_to_an_emergency_without_waiting_for_a_rollback() {
     world.hold = Hold.SET;
     world.cancelled = true;

@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group;
 
-import io.siterecovery.failover.core.failover.Refusal;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.failover.ObservedGroup;
+import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.group.model.DeploymentRestrictions;
 import io.siterecovery.failover.core.group.model.ExcessMembers;
 import io.siterecovery.failover.core.group.model.GroupObservation;
@@ -173,7 +173,9 @@ class DoubleWritersTest extends GroupScene {
     assertThat(preflightInput(false).refused().orElseThrow().message())
         .startsWith("VMs are running at both sites on the same disk")
         .contains("Next: Stop vm on cluster2 now");
-    assertThat(preflightInput(true).refused().map(Refusal::reason)).as("an emergency").isNotEqualTo(Optional.of("SplitBrainSuspected"));
+    assertThat(preflightInput(true).refused().map(Refusal::reason))
+        .as("an emergency")
+        .isNotEqualTo(Optional.of("SplitBrainSuspected"));
 
     second.role = Role.SECONDARY;
     source.down();

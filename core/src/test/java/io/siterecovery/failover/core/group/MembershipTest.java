@@ -92,10 +92,13 @@ class MembershipTest extends GroupScene {
     assertThat(waitsAt()).as("during a restart").contains(TARGET);
 
     target.up().vmRuns = false;
-    assertThat(waitsAt()).as("while it shuts down").contains(TARGET);
+    assertThat(waitsAt()).as("while it shuts down, it can be fenced").isEmpty();
+    target.fenced(AT_SOURCE).fencedDisks = DISK;
+    source.fencedBy = Optional.empty();
+    assertThat(membership().updated().hasMember("vm")).isFalse();
 
     target.down();
-    assertThat(waitsAt()).isEmpty();
+    assertThat(membership().updated().hasMember("vm")).isTrue();
   }
 
   @Test

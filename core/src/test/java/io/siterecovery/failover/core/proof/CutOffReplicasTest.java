@@ -3,8 +3,10 @@ package io.siterecovery.failover.core.proof;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.peer;
 import static io.siterecovery.failover.core.Fixtures.peers;
 import static io.siterecovery.failover.core.Fixtures.replication;
+import static io.siterecovery.failover.core.Fixtures.resource;
 import static io.siterecovery.failover.core.Fixtures.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,10 +18,12 @@ import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.replication.NodeState;
 import io.siterecovery.failover.core.replication.Replication;
+import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -215,6 +219,45 @@ class CutOffReplicasTest extends EmergencyScene {
     assertThat(evaluate().gaps()).isNotEmpty().allMatch(ProofGap::isTransient);
     third.reportedAt = NOW.minusSeconds(900);
     assertThat(EmergencyProof.vetoes(situation(both()))).anyMatch(gap -> !gap.isTransient());
+  }
+
+  @Test
+  void an_isolated_replica_is_passed_over_while_another_still_has_the_source() {
+    theSourceIsStoppedAndConnected();
+    third.connection = ConnectionState.CONNECTED;
+    third.inSync = true;
+    NodeReport isolated = new Node().report("n2", "n3", TARGET);
+    Replication observed =
+        replication(
+            source.report("n1", "n3", SOURCE),
+            with(
+                isolated,
+                state -> peer(state, p -> peer(p, ConnectionState.CONNECTING, Role.UNKNOWN, 0L))),
+            third.report("n3", "n1", TARGET));
+
+    assertThat(evaluate(observed).missing()).isEmpty();
+    assertThat(evaluate(observed).commands())
+        .extracting(DrbdCommand::text)
+        .containsExactly("on n2, which may have older data: drbdadm down pvc-1");
+  }
+
+  @Test
+  void a_vm_is_not_started_if_its_disks_are_usable_only_on_different_nodes() {
+    target.lastInSync = third.lastInSync;
+    List<NodeReport> reports = new ArrayList<>();
+    for (String disk : List.of("pvc-1", "pvc-2")) {
+      target.disk = disk.equals("pvc-1") ? DiskState.INCONSISTENT : DiskState.UP_TO_DATE;
+      third.disk = disk.equals("pvc-2") ? DiskState.INCONSISTENT : DiskState.UP_TO_DATE;
+      both().reports().forEach(report -> reports.add(with(report, state -> resource(state, disk))));
+    }
+    GroupVolume first = new GroupVolume("vm", "root", Optional.of("pvc-1"), 0, "");
+
+    for (String owner : List.of("vm", "other")) {
+      GroupVolume second = new GroupVolume(owner, "data", Optional.of("pvc-2"), 0, "");
+      assertThat(evaluate(new Replication(List.of(first, second), reports)).missing().isEmpty())
+          .as("the second disk is of %s", owner)
+          .isEqualTo(owner.equals("other"));
+    }
   }
 
   private Replication primaryWroteToN3Only() {

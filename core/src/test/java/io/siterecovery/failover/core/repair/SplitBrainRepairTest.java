@@ -24,6 +24,7 @@ import io.siterecovery.events.drbd.DrbdResourceState.Peer;
 import io.siterecovery.events.drbd.DrbdResourceState.Volume;
 import io.siterecovery.events.drbd.Role;
 import io.siterecovery.events.drbd.Word;
+import io.siterecovery.failover.core.SampleReplica;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
@@ -90,6 +91,31 @@ class SplitBrainRepairTest {
     assertThat(commands(replication(idle, former, follower), SOURCE))
         .as("while no VM runs, nothing tells which data count")
         .noneMatch(command -> command.contains("discard"));
+  }
+
+  @Test
+  void of_two_idle_replicas_of_the_active_site_the_one_that_has_written_more_stays() {
+    SampleReplica n1 = new SampleReplica(SOURCE, "n1");
+    SampleReplica n2 = new SampleReplica(SOURCE, "n2");
+    SampleReplica.Link toN2 = n1.to("n2").down(STAND_ALONE);
+    SampleReplica.Link toN1 = n2.to("n1").down(STAND_ALONE);
+
+    toN2.generation = SampleReplica.WROTE_AFTER_FAILOVER;
+    toN1.generation = SampleReplica.WROTE_ALONE;
+    toN2.outOfSync = 4096;
+    toN1.outOfSync = 8192;
+    assertThat(commands(replication(n1.report(), n2.report()), SOURCE))
+        .filteredOn(command -> command.contains("--discard-my-data"))
+        .singleElement()
+        .asString()
+        .startsWith("on n1: ");
+
+    toN2.outOfSync = 16384;
+    assertThat(commands(replication(n1.report(), n2.report()), SOURCE))
+        .filteredOn(command -> command.contains("--discard-my-data"))
+        .singleElement()
+        .asString()
+        .startsWith("on n2: ");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.siterecovery.failover.core.group.status;
 
-import io.siterecovery.failover.core.group.model.PendingMembers;
 import static io.siterecovery.failover.core.group.model.GroupConditions.condition;
 
 import io.siterecovery.failover.core.definition.SyncProblem;
@@ -12,6 +11,7 @@ import io.siterecovery.failover.core.failover.Refusal;
 import io.siterecovery.failover.core.group.membership.SpecReconciliation;
 import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.model.GroupObservation.Definition;
+import io.siterecovery.failover.core.group.model.PendingMembers;
 import io.siterecovery.failover.core.messages.OutageMessages;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
@@ -165,8 +165,8 @@ record ReadinessConditions(
 
   /**
    * Why no failover may move a group without members, for which nothing would be verified. It may
-   * only follow its VMs to the standby site. If one of them also runs at the active site, the status
-   * would then advise stopping that guest.
+   * only follow its VMs to the standby site. If one of them also runs at the active site, the
+   * status would then advise stopping that guest.
    */
   Optional<Refusal> nothingToMove() {
     PendingMembers pending = observed.restrictions().pending();
@@ -175,7 +175,9 @@ record ReadinessConditions(
         .flatMap(vms -> vms.sites().stream())
         .filter(site -> observed.activeSite().equals(Optional.of(site.cluster())))
         .filter(site ->
-            site.members().stream().anyMatch(vm -> vm.power() == Power.UP || pending.runsAt(site.cluster(), vm.name())))
+            site.members().stream()
+                .anyMatch(
+                    vm -> vm.power() == Power.UP || pending.runsAt(site.cluster(), vm.name())))
         .findFirst()
         .map(site ->
             new Refusal(
