@@ -61,12 +61,16 @@ final class PvcDeletion extends ScheduledActions {
                 t -> meta(t).putArray("finalizers").add(IN_USE));
             world.at(World.EAST).delete(USER, key, null);
           });
-      expect(key, events.micros() + REPORT_DEADLINE, () -> expectation.due(group, machine, claim));
+      long within = world.reaches(World.WEST) ? REPORT_DEADLINE : DEADLINE_AFTER_ISOLATION;
+      expect(key, events.micros() + within, () -> expectation.due(group, machine, claim));
       release(machine, key);
     }
   }
 
-  /** The deletion cannot be seen while its site is isolated, so the report is due afterwards. */
+  /**
+   * The deletion cannot be seen while its site is isolated, so the report is due afterwards. While
+   * the other site is, a status can wait for actions that fail there, but not beyond the same time.
+   */
   private void expect(ObjectKey key, long deadline, Runnable due) {
     // The PVC is gone if its VM has stopped since.
     if (world.at(World.EAST).get(key).filter(Stored::deleting).isEmpty()) {

@@ -100,8 +100,7 @@ final class ConsentRules {
   /** StartsOnNewestReplica checks that the right one was chosen. */
   private static boolean hasNeighbor(Replica replica) {
     return replica.resource().replicas().stream()
-        .anyMatch(
-            other -> other.site().equals(replica.site()) && !other.equals(replica));
+        .anyMatch(other -> other.site().equals(replica.site()) && !other.equals(replica));
   }
 
   private boolean isConfirmed(Group group, DrbdActionRequest request, Replica replica) {

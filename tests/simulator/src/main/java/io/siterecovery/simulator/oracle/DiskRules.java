@@ -219,7 +219,12 @@ final class DiskRules {
                       truth
                           .excuses()
                           .waitsToJoin(group, machine, World.otherThan(site))
-                          .filter(_ -> truth.heldAt(group, site)),
+                          .filter(_ -> truth.heldAt(group, site))
+                          .or(() ->
+                              Excuses.when(
+                                  transferredUninformed.contains(machine)
+                                      && truth.users().hasStarted(machine, site),
+                                  Excuse.NEW_DISKS_UNSEEN)),
                       "StartsOnLatestDisk",
                       "PVC %s refers to %s, but its VM uses %s".formatted(claim, volume, disk)));
         }

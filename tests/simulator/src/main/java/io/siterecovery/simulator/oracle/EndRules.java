@@ -247,10 +247,9 @@ public final class EndRules {
         found.unless(waiting, "FenceIsEnforced", machine + " is not fenced on " + site);
       }
       for (String claim : machine.claims()) {
-        if (world
-                .volume(site, machine, claim)
-                .filter(world.disk(machine, claim).name()::equals)
-                .isPresent()
+        Optional<String> disk = Optional.of(world.disk(machine, claim).name());
+        if (world.volume(site, machine, claim).equals(disk)
+            && world.volume(World.otherThan(site), machine, claim).equals(disk)
             && truth.hasPvcs(machine, World.otherThan(site))
             && !truth.listed(site, group.namespace(), FenceEntries.ofClaim(claim))) {
           found.unless(waiting, "DisksAreFenced", "PVC " + claim + " is not fenced on " + site);
@@ -314,8 +313,12 @@ public final class EndRules {
               .guest(machine)
               .filter(g -> g.isRunning() || g.isStubborn())
               .isPresent();
-      // A PVC that a user has deleted may be gone at both sites.
-      boolean defined = !truth.users().hasDeletedPvcOf(machine) || truth.hasPvcs(machine, site);
+      // A PVC that a user has deleted may be gone at both sites. And a user can create a VM at a
+      // site to which its PVCs were never synced.
+      boolean defined =
+          truth.hasPvcs(machine, site)
+              || !(truth.users().hasDeletedPvcOf(machine)
+                  || (truth.users().hasUnlisted(machine) && truth.users().hasUnmarked(machine)));
       boolean should =
           defined
               && able(machine, site)

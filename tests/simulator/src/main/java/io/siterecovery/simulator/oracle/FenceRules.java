@@ -150,6 +150,7 @@ final class FenceRules {
         && !owns(pvc)
         && truth.hasJoined(pvc.group(), pvc.machine())
         && leadsToItsDisk(pvc)
+        && leadsToItsDisk(pvc.atOtherSite())
         && server.admission().inForce(pvc.group().namespace())
         && !server.admission().holdsClaim(pvc.group().namespace(), pvc.name())) {
       violated(pvc, "is neither fenced nor held after its site has returned");

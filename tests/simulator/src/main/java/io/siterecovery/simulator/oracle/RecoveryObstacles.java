@@ -55,7 +55,7 @@ record RecoveryObstacles(
     if (!listed) {
       return Optional.of("the group does not list it");
     }
-    if (!truth.isDefined(group)) {
+    if (!truth.isDefined(group) || isOnlyAtLostSite(group)) {
       return Optional.of("its group was deleted");
     }
     if (truth.users().hasUnlisted(machine)
@@ -85,6 +85,14 @@ record RecoveryObstacles(
       return Optional.of("its host failed while it was running there");
     }
     return undefined(machine).or(() -> oldClaims(machine)).or(() -> disks(machine));
+  }
+
+  /** The user created the group again, at a site that has been out of reach ever since. */
+  private boolean isOnlyAtLostSite(Group group) {
+    return truth.users().hasReset(group)
+        && Stream.of(target, World.QUORUM)
+            .flatMap(site -> world.at(site).list(ResourceKind.PROTECTION_GROUP, null))
+            .noneMatch(definition -> StoredState.isOf(group, definition));
   }
 
   private boolean hasDiedAtTarget(Machine machine) {

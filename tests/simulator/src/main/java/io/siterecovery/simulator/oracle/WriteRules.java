@@ -320,7 +320,7 @@ final class WriteRules {
                 ? isAbsent
                     || (isOffThere && world.kubeVirt(other).guest(machine).isEmpty())
                     || wasJustRecreated(machine, site)
-                : isAbsent && hasJustRejoined(machine));
+                : isAbsent && (hasJustRejoined(machine) || truth.hasNoValidSpec(group)));
   }
 
   /**
