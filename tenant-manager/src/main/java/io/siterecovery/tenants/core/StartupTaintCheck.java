@@ -19,7 +19,7 @@ public final class StartupTaintCheck {
         new Finding(
             Check.AGENTS,
             Outcome.WARNING,
-            "%d of %d node agents do not set the startup taint (for example, on %s). After a reboot, VMs can start there before DRBD has reconnected, and before Kubernetes 1.30 they can run at both sites. Set STARTUP_TAINT=on"
+            "%d of %d node agents do not set the startup taint (for example, on %s). After a reboot, VMs can start there before DRBD has reconnected. Set STARTUP_TAINT=on"
                 .formatted(without.size(), agents.size(), without.getFirst().node())));
   }
 
