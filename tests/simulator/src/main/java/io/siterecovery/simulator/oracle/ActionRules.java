@@ -171,7 +171,9 @@ public final class ActionRules {
    * model then lets the peer follow both, which DRBD refuses.
    */
   private static String ofResync(DrbdActionRequest request, Replica replica, Replica peer) {
+    // Behind a dead link, the peer can have caught up unseen. The command then fails.
     if (request.expected().approvedBytes() == null
+        && replica.livePeers().anyMatch(peer::equals)
         && peer.upToDate()
         && peer.content() == replica.content()) {
       return "the peer has missed no write, and no user has approved overwriting it";

@@ -15,6 +15,7 @@ import io.siterecovery.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -227,6 +228,18 @@ public final class EndRules {
     }
   }
 
+  /** Nothing names the PVCs of a VM that a user deleted at both sites before it had joined. */
+  private boolean isKnownPvc(Group group, Machine machine, String claim) {
+    return Stream.of(World.EAST, World.WEST)
+            .anyMatch(site ->
+                world
+                    .at(site)
+                    .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
+                    .isPresent())
+        || truth.ownership(group).stream()
+            .anyMatch(o -> o.recorded().getOrDefault(machine.name(), Set.of()).contains(claim));
+  }
+
   /** StandbyVmsStop: VMs that were started at the standby site have been stopped. */
   private void stoppedAndFenced(Group group, String site) {
     for (Machine machine : members(group)) {
@@ -251,6 +264,7 @@ public final class EndRules {
         if (world.volume(site, machine, claim).equals(disk)
             && world.volume(World.otherThan(site), machine, claim).equals(disk)
             && truth.hasPvcs(machine, World.otherThan(site))
+            && isKnownPvc(group, machine, claim)
             && !truth.listed(site, group.namespace(), FenceEntries.ofClaim(claim))) {
           found.unless(waiting, "DisksAreFenced", "PVC " + claim + " is not fenced on " + site);
         }

@@ -272,10 +272,12 @@ final class DrbdConnections {
     link.replication = ReplicationState.ESTABLISHED;
     back.replication = ReplicationState.ESTABLISHED;
     boolean diskless = link.owner.diskless || link.peer.diskless;
+    // A quorum does not make up for data that both know to be old.
+    boolean isOld = link.owner.disk == DiskState.OUTDATED && link.peer.disk == DiskState.OUTDATED;
     for (Replica side : List.of(link.owner, link.peer)) {
       // A replica without a disk knows nothing of the data. It only has a vote.
       boolean good = diskless ? side.isConsistent() : side.disk != DiskState.INCONSISTENT;
-      if (good && (side.quorum || side.hasCurrentPeer())) {
+      if (good && ((side.quorum && !isOld) || side.hasCurrentPeer())) {
         side.disk = DiskState.UP_TO_DATE;
       }
     }
