@@ -22,6 +22,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.Outage;
 import io.siterecovery.failover.core.taint.Taints;
+import io.siterecovery.failover.failovers.store.FailoverRecords;
 import io.siterecovery.failover.failovers.store.FailoverRecords.Stored;
 import io.siterecovery.failover.view.GroupViews;
 import io.siterecovery.platform.Tenant;
@@ -34,10 +35,13 @@ import java.util.OptionalInt;
 public final class FailoverObserver {
 
   private final GroupViews views;
+  private final FailoverRecords records;
   private final Tenant tenant;
   private final String instanceId;
 
-  public FailoverObserver(GroupViews views, Tenant tenant, String instanceId) {
+  public FailoverObserver(
+      GroupViews views, FailoverRecords records, Tenant tenant, String instanceId) {
+    this.records = records;
     this.views = views;
     this.tenant = tenant;
     this.instanceId = instanceId;
@@ -67,11 +71,17 @@ public final class FailoverObserver {
         concurrencyLimit(),
         lockBeingReleased(subject),
         subject instanceof Subject.Known(var group, var observed, _)
-            && views
-                .lockHolder(group)
+            && lockHolder(group)
                 .filter(holder ->
-                    Preemption.yields(holder.spec(), holder.status(), request, observed, now))
+                    Preemption.yields(holder.request(), holder.state(), request, observed, now))
                 .isPresent());
+  }
+
+  private Optional<Stored> lockHolder(GroupId group) {
+    return views
+        .ownership(group)
+        .flatMap(observed -> observed.ownership().lock())
+        .flatMap(lock -> views.lockHolder(group).map(fact -> records.read(lock.failover(), fact)));
   }
 
   /** The group that a Failover has locked, even if its status does not name the group yet. */

@@ -20,6 +20,7 @@ import io.siterecovery.failover.core.failover.FailoverState.Pending;
 import io.siterecovery.failover.core.failover.Lag;
 import io.siterecovery.failover.core.failover.Observation;
 import io.siterecovery.failover.core.failover.Observation.Hold;
+import io.siterecovery.failover.core.failover.Preemption;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.failover.Reprotection;
 import io.siterecovery.failover.core.failover.StaleView;
@@ -100,9 +101,9 @@ public final class Failovers implements Capability {
     this.runtime = services.runtime();
     this.view = services.view();
     this.views = services.views();
-    this.observer = new FailoverObserver(views, services.tenant(), runtime.instanceId());
     FailoverAdapters adapters = FailoverAdapters.of(services);
     this.records = adapters.records();
+    this.observer = new FailoverObserver(views, records, services.tenant(), runtime.instanceId());
     this.store = adapters.store();
     this.ownerships = adapters.ownerships();
     this.leases = adapters.leases();
@@ -447,11 +448,8 @@ public final class Failovers implements Capability {
   private Observation observe(
       Active state, GroupObservation group, FailoverMemory memory, FailoverRequest request) {
     boolean cancelled = request.isCancelled();
-    boolean mayYield =
-        request.hasHold()
-            || (state instanceof FailoverState.StartingVms && !state.accepted().isConfirmed());
     Hold hold =
-        mayYield && isEmergencyQueued(group)
+        Preemption.mayYield(request, state) && isEmergencyQueued(group)
             ? Hold.PREEMPTED
             : request.hasHold() ? Hold.SET : Hold.NONE;
     Observation observed = observer.observe(state.accepted(), group, memory, cancelled, hold);

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.failover;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.siterecovery.failover.core.failover.AcceptedFailover.Kind;
+import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.failover.core.proof.EmergencyProof;
 import java.time.Instant;
 import java.util.Set;
@@ -15,20 +16,21 @@ import java.util.Set;
  */
 public final class Preemption {
 
-  /** The spec and the status are those of the Failover that has the lock. */
-  public static boolean yields(
-      JsonNode spec, JsonNode status, FailoverRequest request, ObservedGroup group, Instant now) {
-    return spec.path("hold").asBoolean()
-        || (request.isEmergency()
-            && request.isForced()
-            && startsVmsUnconfirmed(spec, status)
-            && needsPromotion(group, now));
+  /** Whether a Failover may have to give way now. {@link #yields} says to which requests. */
+  public static boolean mayYield(FailoverRequest holder, FailoverState state) {
+    return holder.hasHold()
+        || (state instanceof StartingVms starting && !starting.accepted().isConfirmed());
   }
 
-  private static boolean startsVmsUnconfirmed(JsonNode spec, JsonNode status) {
-    return status.path("step").asText().equals(FailoverStep.STARTING_VMS.value())
-        && !(spec.path("failoverType").asText().equals("emergency")
-            && spec.path("force").asBoolean());
+  public static boolean yields(
+      FailoverRequest holder,
+      FailoverState state,
+      FailoverRequest request,
+      ObservedGroup group,
+      Instant now) {
+    return mayYield(holder, state)
+        && (holder.hasHold()
+            || (request.kind() == Kind.CONFIRMED_EMERGENCY && needsPromotion(group, now)));
   }
 
   private static boolean needsPromotion(ObservedGroup group, Instant now) {

@@ -149,7 +149,7 @@ class ConfirmedEmergencyTest extends FailoverScene {
     assertThat(planned.awaitsHeartbeats(world.observe())).as("a lost source").isFalse();
   }
 
-  private static AcceptedFailover confirmed() {
+  static AcceptedFailover confirmed() {
     return new AcceptedFailover(
         accepted().uid(),
         accepted().name(),

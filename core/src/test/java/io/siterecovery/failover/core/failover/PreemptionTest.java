@@ -4,12 +4,14 @@ import static io.siterecovery.events.drbd.ConnectionState.CONNECTING;
 import static io.siterecovery.failover.core.Fixtures.NOW;
 import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
+import static io.siterecovery.failover.core.Fixtures.accepted;
 import static io.siterecovery.failover.core.Fixtures.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.siterecovery.failover.core.SampleReplica;
-import io.siterecovery.model.ResourceJson;
+import io.siterecovery.failover.core.failover.FailoverState.Completed;
+import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
+import io.siterecovery.model.FailoverSpecBuilder;
 import org.junit.jupiter.api.Test;
 
 /** The source was lost just after a planned transfer, and took the target's quorum with it. */
@@ -17,8 +19,8 @@ class PreemptionTest extends PreflightScene {
 
   private final SampleReplica lostReplica = new SampleReplica(SOURCE, "n1", "n2");
   private final SampleReplica survivor = new SampleReplica(TARGET, "n2", "n1");
-  private final ObjectNode spec = ResourceJson.mapper().createObjectNode();
-  private String step = "StartingVMs";
+  private FailoverRequest holder = request();
+  private FailoverState state = new StartingVms(accepted(), NOW);
 
   PreemptionTest() {
     ownership = AT_SOURCE.close(SOURCE, TARGET, OTHER, PAST).grant(TARGET);
@@ -46,23 +48,30 @@ class PreemptionTest extends PreflightScene {
 
   @Test
   void a_failover_that_may_force_the_promotion_itself_goes_on() {
-    spec.put("failoverType", "emergency").put("force", true);
+    holder = request();
+    state = new StartingVms(ConfirmedEmergencyTest.confirmed(), NOW);
 
     assertThat(yields()).isFalse();
   }
 
   @Test
   void at_another_step_only_a_held_failover_yields() {
-    step = "Granting";
+    state = new Completed(accepted());
     assertThat(yields()).isFalse();
 
-    spec.put("hold", true);
+    holder =
+        new FailoverRequest(
+            "uid",
+            "name",
+            "origin",
+            "name",
+            NOW,
+            FailoverSpecBuilder.builder(holder.spec()).hold(true).build());
     assertThat(yields()).isTrue();
   }
 
   private boolean yields() {
     replication = replication(lostReplica.report(), survivor.report());
-    ObjectNode status = ResourceJson.mapper().createObjectNode().put("step", step);
-    return Preemption.yields(spec, status, request(), group(_ -> true), NOW);
+    return Preemption.yields(holder, state, request(), group(_ -> true), NOW);
   }
 }
