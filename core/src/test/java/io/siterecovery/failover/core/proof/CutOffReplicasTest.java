@@ -226,10 +226,14 @@ class CutOffReplicasTest extends EmergencyScene {
     theSourceIsStoppedAndConnected();
     third.connection = ConnectionState.CONNECTED;
     third.inSync = true;
+    // The source has not noticed the loss yet, so nothing shows that n2 is older.
+    NodeReport unaware = source.report("n1", "n2", SOURCE);
+    List<Peer> peers = new ArrayList<>(unaware.state().peers());
+    peers.addAll(source.report("n1", "n3", SOURCE).state().peers());
     NodeReport isolated = new Node().report("n2", "n3", TARGET);
     Replication observed =
         replication(
-            source.report("n1", "n3", SOURCE),
+            with(unaware, state -> peers(state, peers)),
             with(
                 isolated,
                 state -> peer(state, p -> peer(p, ConnectionState.CONNECTING, Role.UNKNOWN, 0L))),
