@@ -43,7 +43,7 @@ const NOT_IN_A_GROUP: Verdict = { tone: 'neutral', label: 'Not protected' };
 const NOT_RECOVERED: Verdict = {
   tone: 'danger',
   label: 'Not recovered',
-  detail: 'The last failover did not recover this VM. It is stopped at both sites.',
+  detail: 'The last failover did not recover this VM. It starts only when another failover does.',
 };
 const PHASES: Record<string, string> = { CreatingDRBD: 'Preparing disks', Protected: 'Replicated' };
 

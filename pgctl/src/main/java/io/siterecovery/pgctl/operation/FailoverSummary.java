@@ -104,7 +104,7 @@ public final class FailoverSummary {
     }
     left.forEach(vm ->
         terminal.warning(
-            vm.name() + " cannot be recovered and will be stopped at both sites: " + reason(vm)));
+            vm.name() + " cannot be recovered, and will not be started: " + reason(vm)));
     warn(terminal, group.namespace(), vms);
   }
 

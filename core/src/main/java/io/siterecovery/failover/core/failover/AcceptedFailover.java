@@ -198,14 +198,6 @@ public record AcceptedFailover(
     return source.equals(target);
   }
 
-  /**
-   * Whether the VMs in {@code notRecovered} are kept stopped at both sites. In a retry they are
-   * not: a VM that is missing at the target starts as soon as it is synced.
-   */
-  public boolean keepsNotRecoveredStopped() {
-    return !isRetry();
-  }
-
   public Lock lock() {
     return new Lock(uid, name);
   }

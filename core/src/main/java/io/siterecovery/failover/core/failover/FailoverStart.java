@@ -77,7 +77,7 @@ final class FailoverStart {
     List<String> remarks = new ArrayList<>();
     if (!accepted.notRecovered().isEmpty()) {
       remarks.add(
-          "these VMs cannot be recovered and would stay stopped at both sites: "
+          "these VMs cannot be recovered and would not be started: "
               + NotRecovered.describe(accepted.notRecovered()));
     }
     if (!observed.taints().isEmpty()) {

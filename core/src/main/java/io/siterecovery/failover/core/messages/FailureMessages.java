@@ -152,8 +152,7 @@ public final class FailureMessages {
         Message original = Message.of(c.cause());
         yield withOutcome(
             original,
-            "still not recovered, and stopped at both sites: "
-                + String.join(", ", new TreeSet<>(c.vms())),
+            "still not recovered: " + String.join(", ", new TreeSet<>(c.vms())),
             original.next());
       }
     };

@@ -290,7 +290,7 @@ public final class GroupFindings {
     boolean canStart = group.isReady() && active.equals(context.sites().getFirst());
     ofVms(
             FindingType.LEFT_BEHIND,
-            "not recovered, and stopped at both sites",
+            "not recovered, and not started",
             vm -> ReportedGroup.isNotRecovered(vm) && group.canStart(vm))
         .map(finding -> finding.withAction(canStart ? Action.to(Action.FAIL_OVER, active) : null))
         .ifPresent(found::add);

@@ -137,7 +137,7 @@ final class FailoverConditions {
       }
       case StartingVms s -> {
         set("Granted", "True", "Granted", "ownership transferred to " + s.accepted().target());
-        notRecovered(s.accepted(), true);
+        notRecovered(s.accepted());
         s.work().ifPresent(this::untainted);
       }
       case RollingBack _ -> {
@@ -149,7 +149,7 @@ final class FailoverConditions {
       case Completed _ when request.isReprotect() ->
           ended("True", "Completed", FailoverStatuses.message(request, next));
       case Completed c -> {
-        notRecovered(c.accepted(), c.unjoined().isEmpty());
+        notRecovered(c.accepted());
         c.unjoined().ifPresent(sentence -> set(JOINED, "False", "NotJoined", sentence));
         set("TargetRunning", "True", "Running", "VMs are running on " + c.accepted().target());
         ended("True", "Completed", FailoverStatuses.message(request, next));
@@ -250,15 +250,15 @@ final class FailoverConditions {
             set(OVERRIDDEN, "True", reason, String.join("; ", byReason.values()) + through));
   }
 
-  private void notRecovered(AcceptedFailover accepted, boolean allJoined) {
+  private void notRecovered(AcceptedFailover accepted) {
     if (!accepted.notRecovered().isEmpty()) {
       set(
           "LeftBehind",
           "True",
           "HeldStopped",
-          (allJoined && accepted.keepsNotRecoveredStopped()
-                  ? "not recovered; stopped at both sites: "
-                  : "not recovered on " + accepted.target() + ": ")
+          "not recovered on "
+              + accepted.target()
+              + ": "
               + NotRecovered.describe(accepted.notRecovered()));
     }
   }

@@ -354,7 +354,7 @@ final class FailoverStatuses {
                   .orElse("");
       case RollingBack(var accepted, var why, _, _) ->
           "rolling back to " + accepted.source() + ": " + why.message();
-      case Completed(var accepted, var unjoined) -> completed(accepted, unjoined.isEmpty());
+      case Completed(var accepted, _) -> completed(accepted);
       case DryRunPassed(var accepted, var remarks) ->
           DRY_RUN
               + Sentences.joined(
@@ -363,16 +363,11 @@ final class FailoverStatuses {
     };
   }
 
-  private static String completed(AcceptedFailover accepted, boolean allJoined) {
+  private static String completed(AcceptedFailover accepted) {
     return accepted.notRecovered().isEmpty()
         ? "all VMs are running on " + accepted.target()
-        : "some VMs were not recovered on %s%s: %s"
-            .formatted(
-                accepted.target(),
-                allJoined && accepted.keepsNotRecoveredStopped()
-                    ? " and are stopped at both sites"
-                    : "",
-                NotRecovered.describe(accepted.notRecovered()));
+        : "some VMs were not recovered on %s: %s"
+            .formatted(accepted.target(), NotRecovered.describe(accepted.notRecovered()));
   }
 
   private static String recoveredVms(AcceptedFailover accepted) {

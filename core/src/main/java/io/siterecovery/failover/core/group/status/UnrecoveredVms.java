@@ -51,6 +51,6 @@ record UnrecoveredVms(List<NotRecovered> all) {
                 "LeftBehind",
                 "True",
                 "HeldStopped",
-                "not recovered; stopped at both sites: " + NotRecovered.describe(all)));
+                "not recovered, and not started: " + NotRecovered.describe(all)));
   }
 }
