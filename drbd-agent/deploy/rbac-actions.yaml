@@ -5,11 +5,7 @@ kind: ClusterRole
 metadata:
   name: siterecovery-drbd-agent-actions
 rules:
-  # The namespace in which a DRBD resource's volume is bound.
-  - apiGroups: [""]
-    resources: [persistentvolumes]
-    verbs: [get, list]
-  # The deployment that protects the VMs of that namespace. Only metadata is read.
+  # The deployment that protects the VMs in the namespace of the volume's PVC. Only metadata is read.
   - apiGroups: [kubevirt.io]
     resources: [virtualmachines]
     verbs: [list]

@@ -15,6 +15,10 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, patch]
+  # Finds the PVC of a DRBD resource that is in use at both sites, so that no guest boots on it.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get, list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,9 +25,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,13 +66,23 @@ final class NodeGuard implements AutoCloseable {
      */
     record Located(Map<String, Optional<Boolean>> peers) implements Outcome {}
 
+    /**
+     * @param claims the PVCs by resource
+     */
+    record Resolved(Map<String, Set<String>> claims) implements Outcome {}
+
     record Failed(String reason) implements Outcome {}
+  }
+
+  private interface Work {
+    Outcome run() throws IOException, InterruptedException;
   }
 
   private final String node;
   private final String bootId;
   private final KubernetesCalls kubernetes;
   private final KubernetesCalls untilTainted;
+  private final VolumeClaims volumes;
   private final AgentLoop loop;
   private final NodeReadiness readiness;
   private final ThreadPoolExecutor calls;
@@ -88,6 +100,7 @@ final class NodeGuard implements AutoCloseable {
     this.bootId = config.bootId();
     this.kubernetes = new KubernetesCalls(access);
     this.untilTainted = new KubernetesCalls(access, FIRST_ATTEMPT);
+    this.volumes = new VolumeClaims(kubernetes);
     this.loop = loop;
     this.readiness = new NodeReadiness(Instant.now(), config.notReadyLimit());
     this.calls =
@@ -145,12 +158,19 @@ final class NodeGuard implements AutoCloseable {
     boolean same =
         done != null
             && done.tainted() == desired.tainted()
-            && (desired.primaries().isEmpty() || desired.primaries().equals(done.primaries()));
+            && (desired.primaries().isEmpty()
+                || (desired.primaries().equals(done.primaries())
+                    && desired.dualPrimaries().equals(done.dualPrimaries())));
     // The taint comes before anything else.
     Set<String> unknownPeers = done == null ? Set.of() : readiness.unknownPeers();
+    Set<String> unresolved = same ? readiness.dualPrimaries().unresolved() : Set.of();
     if (calling
         || retryPlanned
-        || (same && unsent == null && !askForRelease && unknownPeers.isEmpty())) {
+        || (same
+            && unsent == null
+            && !askForRelease
+            && unknownPeers.isEmpty()
+            && unresolved.isEmpty())) {
       return;
     }
     calling = true;
@@ -158,19 +178,34 @@ final class NodeGuard implements AutoCloseable {
       call(() -> locate(unknownPeers), null);
       return;
     }
+    if (!unresolved.isEmpty()) {
+      call(() -> resolve(unresolved), null);
+      return;
+    }
     Warning warning = unsent;
     boolean isFirstRead = done == null;
     call(() -> applyToNode(desired, warning, isFirstRead), warning);
   }
 
-  private void call(Supplier<Outcome> work, @Nullable Warning sent) {
+  private void call(Work work, @Nullable Warning sent) {
     try {
       calls.execute(() -> {
-        Outcome outcome = work.get();
+        Outcome outcome = attempt(work);
         loop.execute(() -> ended(outcome, sent));
       });
     } catch (RejectedExecutionException e) {
       calling = false;
+    }
+  }
+
+  private static Outcome attempt(Work work) {
+    try {
+      return work.run();
+    } catch (IOException e) {
+      return new Outcome.Failed(e.getClass().getSimpleName() + ": " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new Outcome.Failed("interrupted");
     }
   }
 
@@ -203,6 +238,11 @@ final class NodeGuard implements AutoCloseable {
         readiness.located(peers);
         reconcile();
       }
+      case Outcome.Resolved(var claims) -> {
+        retry = FIRST_RETRY;
+        readiness.dualPrimaries().resolved(claims);
+        reconcile();
+      }
       case Outcome.Failed(String reason) -> {
         if (!reason.equals(lastFailure)) {
           lastFailure = reason;
@@ -225,65 +265,69 @@ final class NodeGuard implements AutoCloseable {
   }
 
   /** The nodes of the other site are unknown to the API server of this one. */
-  private Outcome locate(Set<String> peers) {
+  private Outcome locate(Set<String> peers) throws IOException, InterruptedException {
     Map<String, Optional<Boolean>> located = new TreeMap<>();
-    try {
-      for (String peer : peers) {
-        if (!NODE_NAME.matcher(peer).matches()) {
-          located.put(peer, Optional.of(false));
-          continue;
-        }
-        Response response = kubernetes.get("/api/v1/nodes/" + peer);
+    for (String peer : peers) {
+      located.put(peer, Optional.of(false));
+      for (String name : nodeNames(peer)) {
+        Response response = kubernetes.get("/api/v1/nodes/" + name);
         if (response.status() == 429 || response.status() >= 500) {
           return new Outcome.Failed(response.reason());
         }
-        located.put(
-            peer,
-            response.succeeded() || response.status() == 404
-                ? Optional.of(response.succeeded())
-                : Optional.empty());
-      }
-      return new Outcome.Located(located);
-    } catch (IOException e) {
-      return new Outcome.Failed(e.getClass().getSimpleName() + ": " + e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new Outcome.Failed("interrupted");
-    }
-  }
-
-  private Outcome applyToNode(
-      DesiredState desired, @Nullable Warning warning, boolean isFirstRead) {
-    KubernetesCalls api = isFirstRead ? untilTainted : kubernetes;
-    try {
-      Response response = new Response(0, JsonNodeFactory.instance.missingNode());
-      for (int i = 0; i < CONFLICTS; i++) {
-        response = api.get("/api/v1/nodes/" + node);
-        if (!response.succeeded()) {
-          return new Outcome.Failed(response.reason());
-        }
-        NodeObject read = new NodeObject(response.body());
-        var patch = read.patch(desired, bootId);
-        if (patch.isPresent()) {
-          response = api.patch("/api/v1/nodes/" + node, patch.get());
-        }
-        if (response.succeeded()) {
-          if (warning != null) {
-            warn(read, warning);
-          }
-          return new Outcome.Done(read, desired);
-        }
-        if (response.status() != 409 && response.status() != 422) {
+        if (response.status() != 404) {
+          located.put(peer, Optional.of(true).filter(_ -> response.succeeded()));
           break;
         }
       }
-      return new Outcome.Failed(response.reason());
-    } catch (IOException e) {
-      return new Outcome.Failed(e.getClass().getSimpleName() + ": " + e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new Outcome.Failed("interrupted");
     }
+    return new Outcome.Located(located);
+  }
+
+  /**
+   * DRBD names a peer by its hostname, which can have a domain that its Node lacks, or lack one.
+   */
+  private List<String> nodeNames(String peer) {
+    String name = peer.toLowerCase(Locale.ROOT);
+    String host = name.replaceFirst("\\..*", "");
+    return Stream.of(name, host, host + node.replaceFirst("[^.]*", ""))
+        .distinct()
+        .filter(NODE_NAME.asMatchPredicate())
+        .toList();
+  }
+
+  private Outcome resolve(Set<String> resources) throws IOException, InterruptedException {
+    Map<String, Set<String>> claims = new TreeMap<>();
+    for (String resource : resources) {
+      claims.put(resource, volumes.of(resource));
+    }
+    return new Outcome.Resolved(claims);
+  }
+
+  private Outcome applyToNode(DesiredState desired, @Nullable Warning warning, boolean isFirstRead)
+      throws IOException, InterruptedException {
+    KubernetesCalls api = isFirstRead ? untilTainted : kubernetes;
+    Response response = new Response(0, JsonNodeFactory.instance.missingNode());
+    for (int i = 0; i < CONFLICTS; i++) {
+      response = api.get("/api/v1/nodes/" + node);
+      if (!response.succeeded()) {
+        return new Outcome.Failed(response.reason());
+      }
+      NodeObject read = new NodeObject(response.body());
+      var patch = read.patch(desired, bootId);
+      if (patch.isPresent()) {
+        response = api.patch("/api/v1/nodes/" + node, patch.get());
+      }
+      if (response.succeeded()) {
+        if (warning != null) {
+          warn(read, warning);
+        }
+        return new Outcome.Done(read, desired);
+      }
+      if (response.status() != 409 && response.status() != 422) {
+        break;
+      }
+    }
+    return new Outcome.Failed(response.reason());
   }
 
   private void warn(NodeObject read, Warning warning) throws IOException, InterruptedException {

@@ -17,6 +17,7 @@ record NodeObject(JsonNode json) {
 
   static final String TAINT = "siterecovery.trilio.io/not-ready";
   static final String PRIMARIES = "siterecovery.trilio.io/drbd-primaries";
+  static final String DUAL_PRIMARY = "siterecovery.trilio.io/drbd-dual-primary";
   static final String RELEASE = "siterecovery.trilio.io/drbd-release";
 
   private static final String NO_SCHEDULE = "NoSchedule";
@@ -64,6 +65,7 @@ record NodeObject(JsonNode json) {
     }
     ObjectNode annotations = annotations();
     desired.primaries().ifPresent(names -> annotate(annotations, PRIMARIES, names));
+    desired.dualPrimaries().ifPresent(names -> annotate(annotations, DUAL_PRIMARY, names));
     annotate(annotations, RELEASE, releasesBoot(bootId) ? Set.of(bootId) : Set.of());
     if (!annotations.equals(annotations())) {
       operation(operations, "add", "/metadata/annotations").set("value", annotations);

@@ -1,15 +1,13 @@
 package io.siterecovery.agent;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.agent.core.ActionGuard.Owner;
 import io.siterecovery.events.drbd.DrbdActionRequest;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,21 +22,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class VolumeOwners {
 
-  private static final String VOLUMES = "/api/v1/persistentvolumes";
-  private static final int MAX_SINGLE_READS = 8;
   private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final KubernetesCalls calls;
+  private final VolumeClaims volumes;
   private final Set<Owner> confirmed = new HashSet<>();
-  private Map<String, Set<String>> listed = Map.of();
-  private int singleReads;
   private @Nullable IOException failure;
   private long failedAt;
   private long cachedAt = System.nanoTime();
 
   VolumeOwners(KubernetesAccess access) {
     this.calls = new KubernetesCalls(access);
+    this.volumes = new VolumeClaims(calls);
   }
 
   /**
@@ -50,8 +46,6 @@ final class VolumeOwners {
       throws IOException, InterruptedException {
     if (System.nanoTime() - cachedAt > CACHE_NANOS) {
       confirmed.clear();
-      listed = Map.of();
-      singleReads = 0;
       cachedAt = System.nanoTime();
     }
     // Otherwise each waiting request would sit through a timeout of its own.
@@ -71,35 +65,10 @@ final class VolumeOwners {
     }
   }
 
-  /** LINSTOR names a resource after its volume. Other volumes are found by their handles. */
   private Set<String> namespaces(String resource) throws IOException, InterruptedException {
-    if (listed.isEmpty() && ++singleReads <= MAX_SINGLE_READS) {
-      KubernetesCalls.Response named = calls.get(VOLUMES + "/" + resource);
-      if (named.succeeded() && resourceOf(named.body()).equals(resource)) {
-        return Set.of(namespaceOf(named.body()));
-      }
-    }
-    if (listed.isEmpty()) {
-      listed = listVolumes();
-      cachedAt = System.nanoTime();
-    }
-    return listed.getOrDefault(resource, Set.of());
-  }
-
-  /** The namespaces by resource. A volume with the resource's name overrules any other. */
-  private Map<String, Set<String>> listVolumes() throws IOException, InterruptedException {
-    Map<String, Set<String>> byHandle = new HashMap<>();
-    Map<String, Set<String>> byName = new HashMap<>();
-    calls.forEach(
-        VOLUMES,
-        volume -> {
-          String resource = resourceOf(volume);
-          (volume.at("/metadata/name").asText().equals(resource) ? byName : byHandle)
-              .computeIfAbsent(resource, _ -> new HashSet<>(2))
-              .add(namespaceOf(volume));
-        });
-    byHandle.putAll(byName);
-    return byHandle;
+    return volumes.of(resource).stream()
+        .map(claim -> claim.substring(0, claim.indexOf('/')))
+        .collect(Collectors.toSet());
   }
 
   private boolean protectsVms(Owner sender) throws IOException, InterruptedException {
@@ -115,17 +84,5 @@ final class VolumeOwners {
       confirmed.add(sender);
     }
     return confirmed.contains(sender);
-  }
-
-  /** The DRBD Operator's volumes are local ones, and name their resource in an annotation. */
-  private static String resourceOf(JsonNode volume) {
-    if (volume.path("spec").has("local")) {
-      return volume.at("/metadata/annotations").path("drbd.io/resource").asText();
-    }
-    return volume.at("/spec/csi/volumeHandle").asText().split("/", 2)[0];
-  }
-
-  private static String namespaceOf(JsonNode volume) {
-    return volume.at("/spec/claimRef/namespace").asText();
   }
 }

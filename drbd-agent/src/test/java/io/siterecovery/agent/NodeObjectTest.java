@@ -17,7 +17,7 @@ class NodeObjectTest {
 
   /** The state of an agent that has just started. */
   private static final DesiredState UNKNOWN =
-      new DesiredState(true, Optional.empty(), Optional.empty());
+      new DesiredState(true, Optional.empty(), Optional.empty(), Optional.empty());
 
   @Test
   void a_node_without_taints_is_closed_with_one_of_ours() throws JsonProcessingException {
@@ -123,7 +123,7 @@ class NodeObjectTest {
   }
 
   private static DesiredState open(String... primaries) {
-    return new DesiredState(false, names(primaries), Optional.empty());
+    return new DesiredState(false, names(primaries), names(), Optional.empty());
   }
 
   private static Optional<Set<String>> names(String... names) {

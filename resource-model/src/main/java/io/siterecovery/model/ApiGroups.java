@@ -76,6 +76,9 @@ public final class ApiGroups {
   /** On a Node: the DRBD resources that are Primary there, or were and keep its start-up taint. */
   public static final String DRBD_PRIMARIES = PREFIX + "drbd-primaries";
 
+  /** On a Node: the PVCs whose disks are Primary there and at the other site, or {@code *}. */
+  public static final String DRBD_DUAL_PRIMARY = PREFIX + "drbd-dual-primary";
+
   /** On a copy, or an object made from an alias: uid of the original. */
   public static final String COPY_OF = PREFIX + "copy-of";
 

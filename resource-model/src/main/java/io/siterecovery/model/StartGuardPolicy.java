@@ -13,6 +13,9 @@ import java.util.List;
  *
  * <p>Every Node is a parameter and must pass, not only the VM's own: after a power cut, a node that
  * is still off looks Ready and shows its old boot ID.
+ *
+ * <p>Any guest of the namespace also waits while its own node's agent reports that one of its PVCs
+ * is in use at both sites. A site that was only cut off has no new boot to show.
  */
 public final class StartGuardPolicy {
 
@@ -90,7 +93,9 @@ public final class StartGuardPolicy {
         "has(params.status) && has(params.status.nodeInfo)"
             + " && has(params.status.nodeInfo.bootID)"
             + " ? string(params.status.nodeInfo.bootID) : ''");
-    spec.putArray("validations")
+    FencePolicy.variable(variables, "dual", annotation("params", ApiGroups.DRBD_DUAL_PRIMARY));
+    ArrayNode validations = spec.putArray("validations");
+    validations
         .addObject()
         .put(
             "expression",
@@ -104,6 +109,19 @@ public final class StartGuardPolicy {
                 + " ? 'a node' : 'node ' + params.metadata.name) + ' has booted, and Site"
                 + " Recovery has not yet confirmed that this cluster is the active site of"
                 + " the VM. Run pgctl status'");
+    validations
+        .addObject()
+        .put(
+            "expression",
+            "variables.dual == '' || request.operation == 'CREATE'"
+                + " || object.status.nodeName != params.metadata.name || !"
+                + FencePolicy.pvcs("object.spec")
+                + ".exists(pvc, variables.dual == '*' || (',' + variables.dual + ',')"
+                + ".contains(',' + request.namespace + '/' + pvc + ','))")
+        .put("reason", "Forbidden")
+        .put(
+            "message",
+            "the VM cannot start: one of its disks is in use at the other site. Run pgctl status");
     return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
   }
 

@@ -8,9 +8,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -27,7 +27,6 @@ final class FormerPrimaries {
   private final Set<String> refused = new HashSet<>();
 
   private final Map<String, Set<String>> replicas = new HashMap<>();
-  private final Map<String, Optional<Boolean>> isLocal = new HashMap<>();
 
   void remember(Set<String> resources) {
     remembered.addAll(resources);
@@ -72,24 +71,17 @@ final class FormerPrimaries {
   }
 
   /** The resources that keep the node tainted. A peer of an unknown site may be local. */
-  Set<String> held() {
+  Set<String> held(Predicate<String> isRemote) {
     Set<String> held = uncleared();
     held.removeAll(refused);
-    held.removeIf(name ->
-        replicas.getOrDefault(name, Set.of()).stream()
-            .allMatch(peer -> Optional.of(false).equals(isLocal.get(peer))));
+    held.removeIf(name -> replicas.getOrDefault(name, Set.of()).stream().allMatch(isRemote));
     return held;
   }
 
-  /** Peers about which the API server must be asked. */
-  Set<String> unknownPeers() {
+  /** The nodes that may have newer data, at either site. */
+  Set<String> peers() {
     return uncleared().stream()
         .flatMap(name -> replicas.getOrDefault(name, Set.of()).stream())
-        .filter(peer -> !isLocal.containsKey(peer))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  void located(Map<String, Optional<Boolean>> results) {
-    isLocal.putAll(results);
+        .collect(Collectors.toSet());
   }
 }

@@ -9,6 +9,7 @@ import io.siterecovery.events.drbd.Word;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Decides how long a node stays tainted against new pods after it starts.
  *
  * <p>The taint is removed when every resource is Connected, or with a warning after a timeout. It
- * stays longer for {@link FormerPrimaries}.
+ * stays longer for {@link FormerPrimaries}. At any time, the node also names its {@link
+ * DualPrimaries}.
  */
 public final class NodeReadiness {
 
@@ -33,10 +35,14 @@ public final class NodeReadiness {
    * @param tainted whether the taint is set
    * @param primaries resources that are Primary on this node, or were and keep it tainted; absent
    *     while that is unknown, which leaves the annotation unchanged
+   * @param dualPrimaries PVCs that no guest may use here; absent like {@code primaries}
    * @param warning to publish now
    */
   public record DesiredState(
-      boolean tainted, Optional<Set<String>> primaries, Optional<Warning> warning) {}
+      boolean tainted,
+      Optional<Set<String>> primaries,
+      Optional<Set<String>> dualPrimaries,
+      Optional<Warning> warning) {}
 
   /** The subject of a warning. */
   public enum WarningReason {
@@ -60,6 +66,8 @@ public final class NodeReadiness {
   private final Instant started;
   private final Duration limit;
   private final FormerPrimaries former = new FormerPrimaries();
+  private final DualPrimaries dual = new DualPrimaries(this::isRemote);
+  private final Map<String, Optional<Boolean>> isLocal = new HashMap<>();
   private final Set<String> warnedOf = new TreeSet<>();
   private @Nullable Set<String> expected;
   private Set<String> primaries = Set.of();
@@ -94,19 +102,32 @@ public final class NodeReadiness {
 
   /** Whether the taint waits for resources that a user could release. */
   public boolean awaitsRelease() {
-    return !open && !former.held().isEmpty();
+    return !open && !former.held(this::isRemote).isEmpty();
   }
 
   /** Peers whose cluster is not known yet. */
   public Set<String> unknownPeers() {
-    return open ? Set.of() : former.unknownPeers();
+    Set<String> peers = new TreeSet<>(dual.peers());
+    if (!open) {
+      peers.addAll(former.peers());
+    }
+    peers.removeAll(isLocal.keySet());
+    return peers;
   }
 
   /**
    * @param results whether each peer is a node of this cluster; empty if that cannot be known
    */
   public void located(Map<String, Optional<Boolean>> results) {
-    former.located(results);
+    isLocal.putAll(results);
+  }
+
+  public DualPrimaries dualPrimaries() {
+    return dual;
+  }
+
+  private boolean isRemote(String peer) {
+    return Optional.of(false).equals(isLocal.get(peer));
   }
 
   /** Sets the resources that an earlier run of the agent has published. */
@@ -149,6 +170,7 @@ public final class NodeReadiness {
     present = names;
     primaries = primary;
     unconnected = missing;
+    dual.observe(states);
     if (!open) {
       former.observe(states);
     }
@@ -186,14 +208,20 @@ public final class NodeReadiness {
     if (!open) {
       memory.addAll(former.uncleared());
     }
+    boolean isKnown = nodeIsKnown && complete;
     return new DesiredState(
-        !open, nodeIsKnown && complete ? Optional.of(memory) : Optional.empty(), warning);
+        !open,
+        Optional.of(memory).filter(_ -> isKnown),
+        Optional.of(dual.claims()).filter(_ -> isKnown),
+        warning);
   }
 
   /** What keeps the taint beyond the timeout. */
   private Optional<Warning> hold() {
     Map<String, String> reasons = new TreeMap<>();
-    former.held().forEach(name -> reasons.put(name, unconnected.getOrDefault(name, "")));
+    former
+        .held(this::isRemote)
+        .forEach(name -> reasons.put(name, unconnected.getOrDefault(name, "")));
     return reasons.isEmpty()
         ? Optional.empty()
         : Optional.of(new Warning(WarningReason.PEERS_UNSEEN, reasons));

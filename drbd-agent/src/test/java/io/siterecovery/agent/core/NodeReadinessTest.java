@@ -48,7 +48,7 @@ class NodeReadinessTest {
     look(T, state("r0", SECONDARY, CONNECTED), state("r1", SECONDARY, CONNECTING));
     assertThat(node.decide(T).tainted()).isTrue();
     look(T, state("r0", SECONDARY, CONNECTED), state("r1", SECONDARY, CONNECTED));
-    assertThat(node.decide(T)).isEqualTo(new DesiredState(false, some(), none()));
+    assertThat(node.decide(T)).isEqualTo(new DesiredState(false, some(), some(), none()));
   }
 
   @Test
@@ -189,7 +189,7 @@ class NodeReadinessTest {
   void it_records_the_current_primaries_even_when_it_is_open() {
     begin(Set.of(), "r0");
     look(T, state("r0", PRIMARY, CONNECTED));
-    assertThat(node.decide(T)).isEqualTo(new DesiredState(false, some("r0"), none()));
+    assertThat(node.decide(T)).isEqualTo(new DesiredState(false, some("r0"), some(), none()));
     look(T, state("r0", SECONDARY, CONNECTED));
     assertThat(node.decide(T).primaries()).contains(Set.of());
   }
@@ -220,7 +220,7 @@ class NodeReadinessTest {
   @Test
   void nothing_is_decided_before_the_node_was_read() {
     look(T, state("r0", PRIMARY, CONNECTED));
-    assertThat(node.decide(LIMIT)).isEqualTo(new DesiredState(true, none(), none()));
+    assertThat(node.decide(LIMIT)).isEqualTo(new DesiredState(true, none(), none(), none()));
   }
 
   @Test
@@ -249,6 +249,43 @@ class NodeReadinessTest {
     assertThat(node.decide(LIMIT).tainted()).as("the peer may be of this site").isTrue();
     node.located(Map.of("bravo", Optional.of(false)));
     assertThat(node.decide(LIMIT).tainted()).isFalse();
+  }
+
+  @Test
+  void a_disk_is_dual_primary_only_with_a_peer_that_is_known_to_be_at_the_other_site() {
+    begin(Set.of());
+    look(
+        T,
+        besides("r0", "bravo", PRIMARY),
+        besides("r1", "far", PRIMARY),
+        besides("r2", "far", SECONDARY));
+    assertThat(node.unknownPeers()).containsExactly("far");
+    assertThat(node.decide(T).dualPrimaries()).isEqualTo(some());
+    node.located(Map.of("far", Optional.of(false)));
+    assertThat(node.dualPrimaries().unresolved()).containsExactly("r1");
+
+    node.observe(false, List.of(), T);
+    assertThat(node.decide(T).dualPrimaries()).as("the stream has restarted").isEmpty();
+  }
+
+  @Test
+  void all_pvcs_count_as_dual_primary_until_those_of_the_disk_are_known() {
+    begin(Set.of());
+    node.located(Map.of("far", Optional.of(false)));
+    look(T, besides("r0", "far", PRIMARY), besides("no-volume", "far", PRIMARY));
+    assertThat(node.decide(T).dualPrimaries()).isEqualTo(some("*"));
+    node.dualPrimaries().resolved(Map.of("r0", Set.of("shop/a", "shop/b"), "no-volume", Set.of()));
+    assertThat(node.decide(T).dualPrimaries()).isEqualTo(some("shop/a", "shop/b"));
+
+    look(T, besides("r0", "far", SECONDARY));
+    assertThat(node.decide(T).dualPrimaries()).isEqualTo(some());
+    look(T, besides("r0", "far", PRIMARY));
+    assertThat(node.decide(T).dualPrimaries()).as("it may have another PVC").isEqualTo(some("*"));
+  }
+
+  private DrbdResourceState besides(String resource, String peer, Role role) {
+    return withPeers(
+        resource, PRIMARY, new Peer(peer, 1, Word.of(CONNECTED), Word.of(role), null, List.of()));
   }
 
   /** The peer bravo is another node of this site. */

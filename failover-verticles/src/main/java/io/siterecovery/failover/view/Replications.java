@@ -81,17 +81,7 @@ final class Replications {
     return replication
         .withNodes(nodes(sites, replication))
         .withSignsOfLife(signsOfLife(sites, replication))
-        .withStarting(starting(sites))
         .withOmitted(from.map(active -> omitted(active, sites, ownership)).orElse(List.of()));
-  }
-
-  private static Set<String> starting(List<Site> sites) {
-    return sites.stream()
-        .filter(site -> !site.known())
-        .flatMap(site -> site.members().stream())
-        .filter(Member::isStarting)
-        .map(Member::name)
-        .collect(Collectors.toSet());
   }
 
   /** Reading every disk of the deployment is costly, so it is done only for a node in doubt. */

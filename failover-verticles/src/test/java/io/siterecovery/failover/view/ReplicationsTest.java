@@ -15,8 +15,6 @@ import io.siterecovery.events.cluster.NodeFact;
 import io.siterecovery.events.cluster.ObjectMeta;
 import io.siterecovery.events.cluster.PersistentVolumeClaimFact;
 import io.siterecovery.events.cluster.PersistentVolumeFact;
-import io.siterecovery.events.cluster.VirtualMachineFact;
-import io.siterecovery.events.cluster.VirtualMachineInstanceFact;
 import io.siterecovery.events.drbd.ConnectionState;
 import io.siterecovery.events.drbd.DiskState;
 import io.siterecovery.events.drbd.DrbdResourceState;
@@ -308,37 +306,6 @@ class ReplicationsTest {
 
   private void node(ClusterId cluster, String name, NodeFact fact) {
     view.apply(new FactKey(cluster.name(), ResourceKind.NODE.qualified(), "", name), fact);
-  }
-
-  @Test
-  void only_a_vm_that_an_unreachable_site_has_not_started_yet_is_starting() {
-    assertThat(starting(false, false, "Scheduled")).containsExactly("vm");
-    assertThat(starting(false, false, "Running")).isEmpty();
-    assertThat(starting(false, true, "Scheduled")).as("halted").isEmpty();
-    assertThat(starting(true, false, "Scheduled")).as("reachable").isEmpty();
-  }
-
-  private Set<String> starting(boolean reachable, boolean halted, String phase) {
-    Member vm =
-        new Member(
-            "vm",
-            Optional.of(
-                new VirtualMachineFact(
-                    META, !halted, null, List.of("disk"), List.of(), null, null)),
-            Optional.of(new VirtualMachineInstanceFact(META, phase, "n1", true, null)),
-            List.of(),
-            site(SOURCE).members().getFirst().disks(),
-            Optional.empty());
-    return replication(
-            new Site(
-                SOURCE,
-                reachable,
-                true,
-                Optional.empty(),
-                List.of(vm),
-                Optional.empty(),
-                Optional.empty()))
-        .starting();
   }
 
   private Replication replication() {

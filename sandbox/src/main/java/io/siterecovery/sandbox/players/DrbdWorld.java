@@ -395,6 +395,13 @@ public final class DrbdWorld implements DrbdHosts {
     }
   }
 
+  /** Whether the node is connected to a Primary of the resource. */
+  boolean seesPrimary(String node, String resource) {
+    synchronized (kernels) {
+      return kernels.on(node, resource).flatMap(Replica::primaryPeer).isPresent();
+    }
+  }
+
   /** Detaches a volume. A second Primary is refused again when one user is left. */
   @Override
   public void detach(String node, String resource) {

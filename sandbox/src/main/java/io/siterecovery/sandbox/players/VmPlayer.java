@@ -33,6 +33,7 @@ final class VmPlayer implements WorkQueue.Work {
     void requeue(VmKey vm, Duration delay);
   }
 
+  private static final Duration CONTAINER_START = Duration.ofSeconds(3);
   private static final Map<String, String> NODE_NOT_READY =
       Map.of("type", "Ready", "status", "False", "reason", "NodeNotReady");
 
@@ -285,6 +286,9 @@ final class VmPlayer implements WorkQueue.Work {
       return false;
     }
     List<CompletableFuture<Boolean>> writes = new ArrayList<>(attacher.markAttached(disks, node));
+    if (isStartingContainers(key, vmi, disks, node)) {
+      return all(writes);
+    }
     writes.add(launcher.markRunning(pod));
     if (!KubeVirt.phase(vmi).equals("Scheduled")) {
       writes.add(instances.setNode(key, vmi, node));
@@ -296,6 +300,17 @@ final class VmPlayer implements WorkQueue.Work {
     attacher.used(key, disks, node);
     attacher.boot(key, pod.getMetadata().getName(), disks, node);
     return boot(key, vmi, node);
+  }
+
+  /**
+   * A kubelet opens a pod's disks, and then needs seconds to start its containers. The sandbox
+   * skips that time unless another Primary makes it matter.
+   */
+  private boolean isStartingContainers(
+      VmKey key, GenericKubernetesResource vmi, List<Disk> disks, String node) {
+    return drbd instanceof DrbdWorld model
+        && existing(disks).stream().anyMatch(resource -> model.seesPrimary(node, resource))
+        && !isDue(key, vmi, "start", CONTAINER_START);
   }
 
   /** Binding takes two round trips of its own, beside those of the pod and the attachments. */
@@ -316,7 +331,7 @@ final class VmPlayer implements WorkQueue.Work {
       throws IOException, InterruptedException {
     waiting.remove(key);
     problems.clear(key);
-    if (!isDue(key, vmi, delays.vmBoot())) {
+    if (!isDue(key, vmi, "boot", delays.vmBoot())) {
       return true;
     }
     var status = new HashMap<String, Object>();
@@ -424,7 +439,7 @@ final class VmPlayer implements WorkQueue.Work {
       return true;
     }
     Duration grace = shutsDown ? delays.vmStop() : Duration.ZERO;
-    if (!isDue(key, vmi, grace) || staysFrozen(key)) {
+    if (!isDue(key, vmi, "stop", grace) || staysFrozen(key)) {
       return true;
     }
     if (!KubeVirt.isDeleting(vmi)) {
@@ -464,11 +479,10 @@ final class VmPlayer implements WorkQueue.Work {
 
   // --- small parts ---
 
-  private boolean isDue(VmKey key, GenericKubernetesResource vmi, Duration delay) {
+  private boolean isDue(VmKey key, GenericKubernetesResource vmi, String step, Duration delay) {
     if (delay.isZero()) {
       return true;
     }
-    String step = KubeVirt.isDeleting(vmi) ? "stop" : "boot";
     String id = vmi.getMetadata().getUid();
     long now = System.nanoTime();
     String stepId = id + "/" + step;

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the start-up taint with an agent and its cluster's API server. */
 @Tag("agent")
@@ -156,6 +158,36 @@ class StartupTaintIT {
     assertThat(events().getFirst().getMessage())
         .contains("Removed taint", "r0 (far is Connecting)");
     awaitTainted(false);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bravo", "Bravo.east.example"})
+  void only_a_primary_at_the_other_site_makes_a_pvc_dual_primary(String local) throws IOException {
+    String dual = "siterecovery.trilio.io/drbd-dual-primary";
+    for (String resource : List.of("r0", "r1")) {
+      String volume =
+          """
+          {"apiVersion":"v1","kind":"PersistentVolume","metadata":{"name":"volume-of-%1$s"},
+           "spec":{"capacity":{"storage":"1Gi"},"accessModes":["ReadWriteMany"],
+           "claimRef":{"namespace":"shop","name":"%1$s"},
+           "csi":{"driver":"linstor.csi.linbit.com","volumeHandle":"%1$s/0"}}}\
+          """;
+      admin.resource(volume.formatted(resource)).serverSideApply();
+    }
+    dump("Secondary", CONNECTED.replace("bravo", local).replace("Secondary", "Primary"));
+    start(LONG);
+    await().atMost(TIMEOUT).until(() -> Files.exists(child.resolve("commands")));
+    emit("change resource name:r0 role:Primary");
+    await().atMost(TIMEOUT).until(() -> "r0".equals(annotation(PRIMARIES)));
+
+    String far = " name:r1 peer-node-id:1 conn-name:far";
+    emit("create resource name:r1 role:Secondary");
+    emit("create connection" + far + " connection:Connected role:Primary");
+    emit("change resource name:r1 role:Primary");
+    await().atMost(TIMEOUT).until(() -> "shop/r1".equals(annotation(dual)));
+
+    emit("change connection" + far + " role:Secondary");
+    await().atMost(TIMEOUT).until(() -> annotation(dual).isEmpty());
   }
 
   private void remember(String resources) {

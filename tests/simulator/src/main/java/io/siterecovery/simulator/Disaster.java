@@ -231,7 +231,7 @@ final class Disaster extends ScheduledActions {
       if (oneHost || !world.hosts().mayBeLate(host) || world.layout().siteOf(host).equals(left)) {
         world.hosts().restore(host);
       } else {
-        world.hosts().looksReady(host);
+        world.hosts().schedulable(host, true);
         later(RETURN_SECONDS, () -> world.hosts().restore(host));
       }
     }

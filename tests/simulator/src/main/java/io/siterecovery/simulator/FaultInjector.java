@@ -269,7 +269,7 @@ final class FaultInjector implements WriteInterceptor {
     unreached.add(site);
     world.reached(site, false);
     network.down(site, true);
-    world.layout().nodes(site).forEach(node -> agent(node).stop());
+    world.layout().nodes(site).forEach(node -> agent(node).cutOff());
   }
 
   private void siteBack(String site) {

@@ -191,7 +191,7 @@ final class SnapshotSchedule {
     world.at(World.EAST).off(false);
     for (String host : world.layout().nodes(World.EAST)) {
       if (!world.hosts().isOn(host) && world.hosts().mayBeLate(host)) {
-        world.hosts().looksReady(host);
+        world.hosts().schedulable(host, true);
         events.after(
             random.between(0, Disaster.RETURN_SECONDS) * SECOND, () -> world.hosts().restore(host));
       } else {

@@ -36,7 +36,8 @@ record StartGuardRows(Target target, String namespace) {
             "release",
             "opens when every boot is released, except for held VMs",
             StartGuardRows::release),
-        row("manual", "accepts a manual release for one boot", StartGuardRows::manual));
+        row("manual", "accepts a manual release for one boot", StartGuardRows::manual),
+        row("dual", "denies a boot on a disk that is in use at both sites", StartGuardRows::dual));
   }
 
   private static Row row(String hint, String name, Check check) {
@@ -92,6 +93,34 @@ record StartGuardRows(Target target, String namespace) {
     isAllowed(VM);
     boot("a", "boot-a3");
     isDenied(VM, "node " + namespace + "-a has booted");
+  }
+
+  private void dual() throws Exception {
+    create("unprotected");
+    guard(Set.of("boot-a2", "boot-b1"), Set.of());
+    markDual("b", "other/unprotected-disk,%s/n-disk".formatted(namespace));
+    cannotBoot(VM);
+    isAllowed("unprotected");
+
+    markDual("b", "*");
+    cannotBoot("unprotected");
+
+    markDual("a", "*");
+    markDual("b", "");
+    isAllowed(VM);
+  }
+
+  private void markDual(String node, String pvcs) throws Exception {
+    String mark = "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}";
+    patch(node(node), mark.formatted(ApiGroups.DRBD_DUAL_PRIMARY, pvcs));
+  }
+
+  private void cannotBoot(String vm) {
+    eventually(() -> {
+      List<RawApi.Answer> answers = starts(vm);
+      assertThat(answers).extracting(RawApi.Answer::code).containsExactly(201, 403);
+      assertThat(answers.getLast().text()).contains("in use at the other site");
+    });
   }
 
   /** Two nodes, of which the first has booted since the last release. */
@@ -173,7 +202,8 @@ record StartGuardRows(Target target, String namespace) {
         vmis(),
         """
         {"apiVersion":"kubevirt.%s/v1","kind":"VirtualMachineInstance",
-         "metadata":{"name":"%s"},"spec":{},"status":{"phase":"Scheduling"}}\
+         "metadata":{"name":"%s"},"status":{"phase":"Scheduling"},
+         "spec":{"volumes":[{"name":"a","dataVolume":{"name":"%2$s-disk"}}]}}\
         """
             .formatted(target.group(), vm));
   }

@@ -17,6 +17,7 @@ import io.siterecovery.sandbox.quickstart.EmbeddedWorld;
 import io.vertx.core.json.JsonArray;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +87,49 @@ class ReturningSiteE2E {
       assertThat(drbd.doubleUses()).isEmpty();
       assertThat(drbd.lostBytes(disk)).isZero();
     }
+  }
+
+  /** The other site's open disk stands for an old guest that has resumed when its link returned. */
+  @Test
+  void no_guest_boots_on_a_disk_that_the_other_site_uses_while_the_control_plane_is_down() {
+    Map<String, DiskLayout> vms = Map.of(VM, DiskLayout.parse("two-at-dr"));
+    try (FailoverWorld in =
+        new FailoverWorld((folder, home, stop, boot) ->
+            EmbeddedWorld.withLayouts(folder, home, stop, boot, vms))) {
+      DrbdHosts drbd = in.world.hosts();
+      in.primary.apply(group(CANONICAL, NAMESPACE, GROUP, VM));
+      healthy(in.primary, NAMESPACE, GROUP);
+      awaitReady(in.dr);
+      String disk = claim(in, "{.spec.volumeName}");
+      String remote =
+          Stream.of("cluster2-node1", "cluster2-node2", "cluster2-node3")
+              .filter(node -> drbd.hasDisk(node, disk))
+              .findFirst()
+              .orElseThrow();
+      in.world.controlPlane().kill();
+      power(in, false);
+      await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM).isEmpty());
+      assertThat(drbd.open(remote, disk)).isEmpty();
+
+      power(in, true);
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  in.primary.ok("get", "pods", "-n", NAMESPACE, "-l", "vm.kubevirt.io/name=" + VM),
+              pods -> pods.contains("Running"));
+      assertThat(in.primary.ok("describe", "nodes"))
+          .contains("drbd-dual-primary: " + NAMESPACE + "/" + VM + "-disk");
+      assertThat(phase(in.primary, NAMESPACE, VM)).isEqualTo("Scheduling");
+
+      drbd.close(remote, disk);
+      await().atMost(TIMEOUT).until(() -> phase(in.primary, NAMESPACE, VM), "Running"::equals);
+    }
+  }
+
+  private static void power(FailoverWorld in, boolean on) {
+    String spec = "{\"spec\":{\"runStrategy\":null,\"running\":%s}}".formatted(on);
+    in.primary.ok("patch", "vm", VM, "-n", NAMESPACE, "--type=merge", "-p", spec);
   }
 
   private static void loseAndRecover(FailoverWorld in) {

@@ -8,6 +8,7 @@ import io.siterecovery.failover.core.group.model.Member;
 import io.siterecovery.failover.core.group.power.ActiveSiteSelection;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Owner;
+import io.siterecovery.failover.core.proof.RemoteWriters;
 import io.siterecovery.model.FenceEntries;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,6 +28,9 @@ import java.util.TreeSet;
  * that a failover left unrecovered. Being halted is not enough to be off, because a VMI or a
  * launcher pod from before the outage can still boot the guest. Its PVCs are held with it, until
  * the fence has them.
+ *
+ * <p>A VM also waits while its old guest at the other site still uses a disk. The node agent would
+ * keep it from booting, but after a boot that agent may not be running yet.
  *
  * <p>A group that has never had an active site cannot have failed over, so its VM may run if it is
  * known to be off at the other site. A VM that is still waiting to join the group where it runs, or
@@ -54,6 +58,8 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
     boolean neverOwned =
         owner instanceof Owner.Unclaimed && !ActiveSiteSelection.wasOwned(observed);
     Set<String> notRecovered = observed.notRecoveredAt(cluster);
+    Set<String> inUseThere =
+        RemoteWriters.seenFrom(cluster, observed.replication(), observed.now()).keySet();
     BootRelease release = new BootRelease(new TreeSet<>(), new TreeSet<>());
     Map<String, String> users = usersOfClaims(observed, site);
     for (String entry : entries) {
@@ -64,7 +70,7 @@ public record BootRelease(Set<String> held, Set<String> mustBeOff) {
       boolean mayRun =
           neverOwned
               ? isNewGuard || (other.known() && isIdle(other, vm))
-              : isActive && !notRecovered.contains(vm);
+              : isActive && !notRecovered.contains(vm) && !inUseThere.contains(vm);
       boolean isPending = other.known() && observed.restrictions().pending().runsAt(cluster, vm);
       // The group to which the VM belongs decides about it.
       if (mayRun || isPending || site.member(vm).flatMap(Member::takenBy).isPresent()) {

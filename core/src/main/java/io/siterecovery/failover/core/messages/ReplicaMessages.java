@@ -106,8 +106,6 @@ public final class ReplicaMessages {
       case NO_REPLICA -> "no node of %s has a replica";
       case QUORUM_NOT_REPORTED ->
           "no node of %s has reported its quorum, which may have been forced";
-      case VM_WAS_STARTING ->
-          "the VM was starting on %s, where it can open this disk as soon as the link returns";
       case NO_DISKS_TO_CHECK ->
           "the VMs have no disks, so DRBD cannot tell whether they are running on %s";
     };

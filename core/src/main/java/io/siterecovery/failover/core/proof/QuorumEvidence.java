@@ -13,7 +13,6 @@ import io.siterecovery.failover.core.refusal.ReplicaIssue.OnNode;
 import io.siterecovery.failover.core.refusal.ReplicaIssue.SiteProblem;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,17 +48,11 @@ public final class QuorumEvidence {
    * Reasons why the source may still write although the target has a majority. A node that was
    * promoted by force, as in an earlier emergency failover, keeps its quorum until it reconnects.
    * Its last report counts, however old it is.
-   *
-   * <p>Quorum also holds a VM back only while the link is down. A pod that was waiting for its
-   * disks opens them before the fence arrives, and an RWX disk accepts that second Primary.
    */
   static List<ReplicaIssue> atSource(Replication replication, String resource, ClusterId source) {
     List<NodeReport> reports = replication.reportsOf(resource, source);
     if (reports.isEmpty()) {
       return List.of(new ReplicaIssue.AtSite(source, SiteProblem.QUORUM_NOT_REPORTED));
-    }
-    if (!Collections.disjoint(replication.starting(), replication.vmsOf(resource))) {
-      return List.of(new ReplicaIssue.AtSite(source, SiteProblem.VM_WAS_STARTING));
     }
     List<NodeReport> present =
         reports.stream().filter(r -> !replication.removed().contains(r.node())).toList();

@@ -15,7 +15,6 @@ public sealed interface ReplicaIssue {
     REPLICA_NOT_REPORTED,
     NO_REPLICA,
     QUORUM_NOT_REPORTED,
-    VM_WAS_STARTING,
     NO_DISKS_TO_CHECK
   }
 

@@ -37,7 +37,6 @@ import java.util.stream.Stream;
  * @param omitted disks that may hold data, and that their VM would start without after a failover
  * @param signsOfLife reports on other disks of the deployment that show a connection to one of
  *     these nodes whose own agent is silent
- * @param starting VMs that an unreachable site was last seen trying to start
  */
 public record Replication(
     List<GroupVolume> volumes,
@@ -46,8 +45,7 @@ public record Replication(
     List<Host> unreportedPeers,
     Map<String, NodeState> nodes,
     List<GroupVolume> omitted,
-    List<NodeReport> signsOfLife,
-    Set<String> starting) {
+    List<NodeReport> signsOfLife) {
 
   public Replication {
     volumes = byResource(volumes);
@@ -57,7 +55,6 @@ public record Replication(
     nodes = Map.copyOf(nodes);
     omitted = List.copyOf(omitted);
     signsOfLife = List.copyOf(signsOfLife);
-    starting = Set.copyOf(starting);
   }
 
   public Replication(
@@ -65,7 +62,7 @@ public record Replication(
       List<NodeReport> reports,
       Set<String> removed,
       List<Host> unreportedPeers) {
-    this(volumes, reports, removed, unreportedPeers, Map.of(), List.of(), List.of(), Set.of());
+    this(volumes, reports, removed, unreportedPeers, Map.of(), List.of(), List.of());
   }
 
   public Replication(List<GroupVolume> volumes, List<NodeReport> reports, Set<String> removed) {
@@ -290,23 +287,16 @@ public record Replication(
   }
 
   public Replication withOmitted(List<GroupVolume> disks) {
-    return new Replication(
-        volumes, reports, removed, unreportedPeers, nodes, disks, signsOfLife, starting);
+    return new Replication(volumes, reports, removed, unreportedPeers, nodes, disks, signsOfLife);
   }
 
   public Replication withNodes(Map<String, NodeState> states) {
     return new Replication(
-        volumes, reports, removed, unreportedPeers, states, omitted, signsOfLife, starting);
+        volumes, reports, removed, unreportedPeers, states, omitted, signsOfLife);
   }
 
   public Replication withSignsOfLife(List<NodeReport> others) {
-    return new Replication(
-        volumes, reports, removed, unreportedPeers, nodes, omitted, others, starting);
-  }
-
-  public Replication withStarting(Set<String> vms) {
-    return new Replication(
-        volumes, reports, removed, unreportedPeers, nodes, omitted, signsOfLife, vms);
+    return new Replication(volumes, reports, removed, unreportedPeers, nodes, omitted, others);
   }
 
   public NodeVerdicts verdicts(Instant now) {
@@ -351,8 +341,7 @@ public record Replication(
         unreportedPeers,
         nodes,
         omitted.stream().filter(kept).toList(),
-        signsOfLife,
-        starting);
+        signsOfLife);
   }
 
   /** All resources of the VMs that use this one. */

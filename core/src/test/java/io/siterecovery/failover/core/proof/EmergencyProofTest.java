@@ -21,7 +21,6 @@ import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,20 +32,6 @@ class EmergencyProofTest extends EmergencyScene {
   @Test
   void a_quorum_at_the_target_proves_that_no_other_site_writes() {
     assertThat(evaluate()).isEqualTo(new Evidence(Rule.Q, List.of(), List.of()));
-  }
-
-  @Test
-  void a_quorum_does_not_hold_back_a_vm_that_was_starting_at_the_source() {
-    Replication starting = both().withStarting(Set.of("vm"));
-    assertThat(evaluate(starting).missing())
-        .singleElement()
-        .asString()
-        .contains("was starting on cluster1");
-    assertThat(evaluate(both().withStarting(Set.of("other"))).holds()).isTrue();
-
-    confirmed = true;
-    assertThat(evaluate(starting).holds()).isTrue();
-    assertThat(evaluate(starting).rule()).isEqualTo(Rule.F);
   }
 
   @ParameterizedTest

@@ -9,6 +9,7 @@ import java.util.Locale;
 public enum Excuse {
   WAITS_TO_JOIN("A VM that is set to run at both sites before it joins its group"),
 
+  POD_OPENS_DISK("A returning site can cause a split brain"),
   SURVIVORS_CUT_OFF("The surviving site's nodes are cut off from each other"),
 
   QUORUM_AT_LOST_SITE("The active site can lose its quorum with the standby site"),

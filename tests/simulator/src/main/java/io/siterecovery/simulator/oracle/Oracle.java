@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the invariants after every step, and whenever a write takes effect. */
@@ -204,7 +205,8 @@ public final class Oracle {
       if (writes(World.EAST, machine) && writes(World.WEST, machine)) {
         doubleWriters.hasTwoWriters(machine);
         if (world.guests(machine).noneMatch(this::isExcused)) {
-          found(
+          foundUnless(
+              podOpensDisk(world.guests(machine)),
               "SingleWriter",
               "two writers: " + world.guests(machine).map(Guest::toString).toList());
         }
@@ -233,7 +235,8 @@ public final class Oracle {
           // A pod may share an RWX disk at the active site. DisksAreFenced checks where it writes.
           && resource.primaries().noneMatch(Replica::isOpenInPod)
           && world.guestsOf(resource).noneMatch(this::isExcused)) {
-        found(
+        foundUnless(
+            podOpensDisk(world.guestsOf(resource)),
             "SinglePrimary",
             "two primaries: " + resource.primaries().map(Replica::toString).toList());
       }
@@ -243,6 +246,18 @@ public final class Oracle {
   /** Whether a user caused this guest to run, by starting it or by a false confirmation. */
   private boolean isExcused(Guest guest) {
     return writes.excused(guest) || ownerships.wasConfirmedOff(guest);
+  }
+
+  /**
+   * A cut-off site has returned, and one of the two pods only holds its disks. Admission cannot
+   * reach a pod that exists, but its guest must not boot.
+   */
+  private Optional<Excuse> podOpensDisk(Stream<Guest> guests) {
+    List<Guest> both = guests.filter(guest -> !guest.isOff()).toList();
+    return Excuses.when(
+        both.stream().anyMatch(ownerships::wasCutOff)
+            && both.stream().filter(Guest::hasRun).count() < 2,
+        Excuse.POD_OPENS_DISK);
   }
 
   private boolean writes(String site, Machine machine) {

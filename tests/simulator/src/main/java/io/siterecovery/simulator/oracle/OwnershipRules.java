@@ -47,7 +47,8 @@ final class OwnershipRules {
   private final LongSupplier now;
   private final Violations found;
   private final RecoveryRules recovery;
-  private final FalseConfirmations confirmations;
+  private final UnstoppedGuests confirmedOff;
+  private final UnstoppedGuests cutOff;
   private final Map<Group, Long> heldSince = new HashMap<>();
   private final Map<Group, ClusterId> lastActiveSites = new HashMap<>();
   private final Map<Group, Long> movedAt = new HashMap<>();
@@ -68,12 +69,17 @@ final class OwnershipRules {
     this.loss = loss;
     this.now = now;
     this.found = found;
-    this.confirmations = new FalseConfirmations(world);
+    this.confirmedOff = new UnstoppedGuests(world);
+    this.cutOff = new UnstoppedGuests(world);
     this.recovery = new RecoveryRules(world, truth, found);
   }
 
   boolean wasConfirmedOff(Guest guest) {
-    return confirmations.excuses(guest);
+    return confirmedOff.includes(guest);
+  }
+
+  boolean wasCutOff(Guest guest) {
+    return cutOff.includes(guest);
   }
 
   /** When the group last got an active site. */
@@ -86,7 +92,8 @@ final class OwnershipRules {
   }
 
   void landed(Change change) {
-    confirmations.landed(change);
+    confirmedOff.landed(change);
+    cutOff.landed(change);
     if (!change.key().kind().equals(ResourceKind.GROUP_OWNERSHIP)) {
       return;
     }
@@ -265,8 +272,9 @@ final class OwnershipRules {
     for (Machine machine : machines) {
       Optional<Guest> alive =
           world.kubeVirt(from).guest(machine).filter(g -> !g.isOff() && !writes.excused(g));
+      cutOff.transferred(machine, from);
       if (confirmed && recorded) {
-        confirmations.confirmedOff(machine, from);
+        confirmedOff.transferred(machine, from);
       } else if (alive.filter(guest -> guest.canWriteSince(decidedAt)).isPresent()) {
         found.accept(
             "SingleWriter",

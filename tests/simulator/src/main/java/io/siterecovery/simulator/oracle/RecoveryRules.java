@@ -4,7 +4,6 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
-import io.siterecovery.simulator.world.ApiServer;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
 import io.siterecovery.simulator.world.Machine;
@@ -60,9 +59,7 @@ final class RecoveryRules {
     for (Machine machine : group.machines()) {
       boolean added =
           next.notRecovered().contains(machine.name()) && !listed.contains(machine.name());
-      if (added
-          && !hasCause(machine, site, began - STALE)
-          && !needsConfirmation(machine, site, next)) {
+      if (added && !hasCause(machine, site, began - STALE)) {
         found.accept(
             "NotRecoveredHasACause",
             "%s is listed as not recovered at %s, but nothing prevents it from running"
@@ -82,27 +79,6 @@ final class RecoveryRules {
         || world.guests(machine).anyMatch(guest -> isInTheWay(guest, site))
         || machine.claims().stream()
             .anyMatch(pvc -> world.disk(machine, pvc).wasImpairedAt(site, since));
-  }
-
-  /**
-   * No user has confirmed that the other site is off, and it became unreachable before it could
-   * report that the VM runs there. Its pod may be waiting for the link.
-   */
-  private boolean needsConfirmation(Machine machine, String site, Ownership next) {
-    String source = World.otherThan(site);
-    ApiServer there = world.at(source);
-    long toReport = world.mayDelayFacts() ? STALE : TIME_TO_SYNC;
-    return next.lock().flatMap(lock -> truth.users().confirmation(lock.uid())).isEmpty()
-        && !world.reaches(source)
-        && there
-            .get(ResourceKind.VIRTUAL_MACHINE, machine.namespace(), machine.name())
-            .filter(vm -> !WriteRules.halted(vm))
-            .isPresent()
-        && there
-            .get(ResourceKind.VIRTUAL_MACHINE_INSTANCE, machine.namespace(), machine.name())
-            .filter(vmi -> vmi.text("status", "phase").equals("Running"))
-            .filter(vmi -> world.unreachedSince(source) - there.createdAt(vmi) > toReport)
-            .isEmpty();
   }
 
   /** A deleted PVC is a cause only for as long as a site lacks it or still deletes it. */

@@ -14,6 +14,7 @@ import io.siterecovery.simulator.engine.EventQueue;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class Admission {
   private final EventQueue events;
   private final boolean served;
   private boolean onlyTargetNode;
+  private boolean ignoresDualPrimaries;
 
   Admission(ApiServer server, EventQueue events, boolean served) {
     this.server = server;
@@ -128,6 +130,11 @@ public final class Admission {
     onlyTargetNode = true;
   }
 
+  /** Plants a bug: a guest boots although its disk is in use at the other site. */
+  public void ignoreDualPrimaries() {
+    ignoresDualPrimaries = true;
+  }
+
   boolean hasStartGuardPolicy(String deployment) {
     return server
         .get(ResourceKind.ADMISSION_POLICY, "", START_GUARD + deployment)
@@ -146,18 +153,34 @@ public final class Admission {
     return guards(vm.namespace(), vm.name(), target);
   }
 
+  /** Whether a start guard denies booting the guest of a pod that has started on the node. */
+  boolean deniesBoot(Machine vm, String node) {
+    List<String> dual =
+        server.get(ResourceKind.NODE, "", node).stream()
+            .flatMap(own -> Stream.of(own.annotation(ApiGroups.DRBD_DUAL_PRIMARY).split(",", -1)))
+            .toList();
+    return deniesStart(vm, node)
+        || (!ignoresDualPrimaries
+            && vm.claims().stream().anyMatch(pvc -> dual.contains(vm.namespace() + "/" + pvc))
+            && inForceIn(vm.namespace()).findAny().isPresent());
+  }
+
   /** Whether a start guard denies the creation of another pod with this PVC. */
   public boolean holdsClaim(String namespace, String claim) {
     return guards(namespace, FenceEntries.ofClaim(claim), "");
   }
 
-  private boolean guards(String namespace, String entry, String target) {
+  private Stream<StartGuard> inForceIn(String namespace) {
     return server
         .list(ResourceKind.ADMISSION_POLICY, "")
         .filter(policy -> policy.key().name().startsWith(START_GUARD))
         .filter(policy -> about(policy, namespace) && bound(policy))
         .map(policy -> policy.key().name().substring(START_GUARD.length()))
-        .flatMap(deployment -> startGuard(deployment, namespace).stream())
+        .flatMap(deployment -> startGuard(deployment, namespace).stream());
+  }
+
+  private boolean guards(String namespace, String entry, String target) {
+    return inForceIn(namespace)
         .filter(guard -> guard.covers(Set.of(entry)))
         .anyMatch(guard ->
             server

@@ -51,6 +51,7 @@ public final class Agent {
   private final Set<String> majoritySeen = new TreeSet<>();
   private final SyncTimestamps synced = new SyncTimestamps();
   private final ActionWorker actions;
+  private final DualPrimaryMarks marks;
 
   /** The records that Kafka has stored, which the real agent reads when it starts. */
   private final Map<String, DrbdResourceState> stored = new TreeMap<>();
@@ -95,6 +96,7 @@ public final class Agent {
     this.events = events;
     this.random = random;
     this.actions = new ActionWorker(world, this, events, random.fork(), trace);
+    this.marks = new DualPrimaryMarks(world, node, events, trace);
     actions.follow(broker.topic(Topics.siteActions(siteId)));
   }
 
@@ -153,6 +155,7 @@ public final class Agent {
     crashes = new CrashMemory(node + "-boot" + boots);
     crashes.inherit(stored.values(), now());
     actions.restarted();
+    marks.start();
     resources.stream().filter(r -> r.isOn(node)).forEach(r -> changed.add(r.name()));
     changed.addAll(published);
     int mine = incarnation;
@@ -167,11 +170,18 @@ public final class Agent {
   }
 
   public void stop() {
+    cutOff();
+    marks.stop();
+  }
+
+  /** It runs on, but reaches Kafka again only after {@link #start}. */
+  public void cutOff() {
     alive = false;
   }
 
   /** Publishes a resource that the kernel reports as changed. */
   void changed(DrbdResource resource) {
+    marks.changed();
     if (!alive) {
       return;
     }

@@ -59,9 +59,9 @@ public final class Hosts {
     world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, true);
   }
 
-  /** A lost node's API server has returned, and still shows the node as Ready. */
-  public void looksReady(String node) {
-    world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, false);
+  /** Sets whether the scheduler uses the node. A lost node looks Ready when its site returns. */
+  public void schedulable(String node, boolean isSchedulable) {
+    world.kubeVirt(world.layout().siteOf(node)).scheduler().exclude(node, !isSchedulable);
   }
 
   /** Stores the resources that the node's agent has noted as Primary on its Node. */

@@ -23,6 +23,12 @@ public final class KubeVirt {
   /** virt-launcher exits if its guest has not started after about this time. */
   private static final long LAUNCHER_TIMEOUT = 300 * EventQueue.SECOND;
 
+  /**
+   * The least time in which a kubelet that has opened a pod's disks starts its containers and
+   * reports them. The model skips it where no other Primary makes it matter.
+   */
+  private static final long CONTAINER_START = EventQueue.SECOND;
+
   private final ApiServer server;
   private final Scheduler scheduler;
   private final Volumes volumes;
@@ -283,7 +289,12 @@ public final class KubeVirt {
         return;
       }
     }
-    boot(guest, events.micros() + LAUNCHER_TIMEOUT);
+    long deadline = events.micros() + LAUNCHER_TIMEOUT;
+    if (guest.devices.stream().anyMatch(device -> device.resource.primaryCount() > 1)) {
+      events.after(CONTAINER_START, () -> boot(guest, deadline));
+    } else {
+      boot(guest, deadline);
+    }
   }
 
   /** The pod holds the disks open while it waits. */
@@ -292,7 +303,7 @@ public final class KubeVirt {
       return;
     }
     if (scheduler.deniesBoot(guest.node, tolerated(guest.machine))
-        || server.admission().deniesStart(guest.machine, guest.node)) {
+        || server.admission().deniesBoot(guest.machine, guest.node)) {
       Runnable next = events.micros() < deadline ? () -> boot(guest, deadline) : () -> off(guest);
       events.after(EventQueue.SECOND, next);
       return;

@@ -138,14 +138,6 @@ public record Member(
     return vm.filter(VirtualMachineFact::halted).isPresent();
   }
 
-  /** Whether the VM is set to run, and has no running guest yet. */
-  public boolean isStarting() {
-    return vm.isPresent()
-        && power() != Power.UP
-        && !PowerSwitch.isOff(this)
-        && !PowerSwitch.isFinished(this);
-  }
-
   /** Whether a VMI that has to end still exists. The VM cannot start until it is gone. */
   public boolean isTerminating() {
     return instance.filter(i -> i.meta().deleting() || (halted() && !i.isFinal())).isPresent();

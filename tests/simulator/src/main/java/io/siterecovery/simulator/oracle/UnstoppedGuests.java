@@ -9,11 +9,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Guests that run because a user confirmed that their site was off, although it was not. An
- * isolated site also restarts its VMs, and nothing can prevent that until the control plane reaches
- * it. A node that has rebooted since is not excused: its start-up taint must hold.
+ * Guests that an emergency transfer has not stopped at its source. An isolated site also restarts
+ * its VMs, and nothing can prevent that until the control plane reaches it. A guest on a node that
+ * has rebooted since is not among them: the start guard must hold it.
  */
-final class FalseConfirmations {
+final class UnstoppedGuests {
 
   private record Uptime(Machine machine, String site, String node, int boot) {}
 
@@ -21,12 +21,12 @@ final class FalseConfirmations {
   private final Set<Guest> guests = new HashSet<>();
   private final Set<Uptime> isolated = new HashSet<>();
 
-  FalseConfirmations(World world) {
+  UnstoppedGuests(World world) {
     this.world = world;
   }
 
-  /** Ownership of the VM was transferred away from the site on a user's confirmation. */
-  void confirmedOff(Machine machine, String site) {
+  /** Ownership of the VM was transferred away from the site. */
+  void transferred(Machine machine, String site) {
     world.kubeVirt(site).guest(machine).filter(g -> !g.isOff()).ifPresent(guests::add);
     if (!world.reaches(site)) {
       world.layout().nodes(site).stream()
@@ -35,12 +35,12 @@ final class FalseConfirmations {
     }
   }
 
-  boolean excuses(Guest guest) {
+  boolean includes(Guest guest) {
     return guests.contains(guest)
         || isolated.contains(uptime(guest.machine(), guest.site(), guest.node()));
   }
 
-  /** No further start is excused once the control plane has written to the VM at that site. */
+  /** No further start counts once the control plane has written to the VM at that site. */
   void landed(Change change) {
     if (!change.author().ours() || !change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
       return;
@@ -52,7 +52,7 @@ final class FalseConfirmations {
         world
             .kubeVirt(uptime.site())
             .guest(uptime.machine())
-            .filter(this::excuses)
+            .filter(this::includes)
             .ifPresent(guests::add);
         isolated.remove(uptime);
       }
