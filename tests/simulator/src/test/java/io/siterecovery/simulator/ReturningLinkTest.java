@@ -6,29 +6,14 @@ import static io.siterecovery.simulator.world.World.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.model.ResourceKind;
-import io.siterecovery.simulator.control.Bugs;
-import io.siterecovery.simulator.control.ControlPlane;
-import io.siterecovery.simulator.control.Network;
 import io.siterecovery.simulator.control.Process;
-import io.siterecovery.simulator.control.ProcessEnvironment;
-import io.siterecovery.simulator.control.WriteInterceptor;
-import io.siterecovery.simulator.engine.EventQueue;
-import io.siterecovery.simulator.engine.RandomSource;
-import io.siterecovery.simulator.engine.RunTrace;
 import io.siterecovery.simulator.oracle.Excuse;
-import io.siterecovery.simulator.oracle.Oracle;
 import io.siterecovery.simulator.world.Agent;
-import io.siterecovery.simulator.world.Author;
-import io.siterecovery.simulator.world.DrbdResource;
-import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Guest;
-import io.siterecovery.simulator.world.Layout;
-import io.siterecovery.simulator.world.Machine;
 import io.siterecovery.simulator.world.ObjectKey;
 import io.siterecovery.simulator.world.Objects;
 import io.siterecovery.simulator.world.Quirk;
 import io.siterecovery.simulator.world.Stored;
-import io.siterecovery.simulator.world.World;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A site is cut off, and its VM fails over without a confirmation, because the target has the
  * quorum. The link then returns to an RWX disk, which accepts a second Primary.
  */
-class ReturningLinkTest {
+class ReturningLinkTest extends ScriptedScene {
 
   /** Which site's pod is still waiting to open the disk when the link returns. */
   enum Waiting {
@@ -47,47 +32,6 @@ class ReturningLinkTest {
     /** No node had room for it, so the old guest resumes first. */
     AT_TARGET
   }
-
-  private static final Author USER = Author.ofUser("user");
-
-  private final Layout layout =
-      new Layout(
-          List.of("prod"),
-          Layout.of(1).groups(),
-          1,
-          2,
-          1,
-          2,
-          new DrbdResource.Options(false, true),
-          true,
-          true,
-          false,
-          false,
-          "",
-          false,
-          Layout.Access.LOCAL);
-  private final Group group = layout.groups().getFirst();
-  private final Machine vm = group.machines().getFirst();
-  private final RandomSource random = new RandomSource(1);
-  private final EventQueue events = new EventQueue();
-  private final RunTrace trace = new RunTrace(events, false);
-  private final World world = new World(layout, events, random.fork(), trace);
-  private final Oracle oracle = new Oracle(world, events, trace);
-  private final Network network = new Network(random.fork());
-  private final ControlPlane control =
-      new ControlPlane(
-          events,
-          random.fork(),
-          trace,
-          new ProcessEnvironment(
-              world,
-              network,
-              (_, _, _) -> WriteInterceptor.Action.GO_ON,
-              Bugs.NONE,
-              () -> 0,
-              () -> 0,
-              oracle::called,
-              oracle.isolation()::published));
 
   @ParameterizedTest
   @EnumSource
@@ -178,12 +122,5 @@ class ReturningLinkTest {
 
   private List<String> running() {
     return world.guests(vm).filter(Guest::isRunning).map(Guest::site).toList();
-  }
-
-  private void pass(int seconds) {
-    long end = events.micros() + seconds * EventQueue.SECOND;
-    while (oracle.violation().isEmpty() && events.step(end)) {
-      oracle.checkStep();
-    }
   }
 }
