@@ -162,7 +162,7 @@ public final class Oracle {
 
   /** BoundedCallRate: counts a call of a process. */
   public void called(Author author, String what, @Nullable ObjectKey written) {
-    if (written != null && !reportsDivergence(written)) {
+    if (written != null && !reportsDivergence(written) && !followsRetry()) {
       lastWrite = events.micros();
     }
     long now = events.micros() / EventQueue.SECOND;
@@ -178,6 +178,13 @@ public final class Oracle {
           "%s makes more than %d calls a second, most of them: %s"
               .formatted(author.who(), CALLS_PER_SECOND, mostFrequent(calls)));
     }
+  }
+
+  /** KubeVirt replaces the pod of a denied guest every five minutes, which is not an idle world. */
+  private boolean followsRetry() {
+    long since = events.micros() - 10 * EventQueue.SECOND;
+    return Stream.of(World.EAST, World.WEST)
+        .anyMatch(site -> world.kubeVirt(site).hasGivenUpSince(since));
   }
 
   /** Replicas that stay disconnected lack more and more data, and their own group reports that. */

@@ -45,6 +45,7 @@ public final class KubeVirt {
   private final Set<String> denied = new HashSet<>();
   private final Set<String> nodesOn;
   private int pods;
+  private long gaveUpAt = Long.MIN_VALUE;
   private double stubborn;
 
   KubeVirt(
@@ -304,7 +305,8 @@ public final class KubeVirt {
     }
     if (scheduler.deniesBoot(guest.node, tolerated(guest.machine))
         || server.admission().deniesBoot(guest.machine, guest.node)) {
-      Runnable next = events.micros() < deadline ? () -> boot(guest, deadline) : () -> off(guest);
+      Runnable next =
+          events.micros() < deadline ? () -> boot(guest, deadline) : () -> giveUp(guest);
       events.after(EventQueue.SECOND, next);
       return;
     }
@@ -321,6 +323,16 @@ public final class KubeVirt {
     objects.podRuns(guest);
     objects.showStatus(guest, "Running");
     writes(guest);
+  }
+
+  private void giveUp(Guest guest) {
+    gaveUpAt = events.micros();
+    off(guest);
+  }
+
+  /** Whether a launcher has ended at that time or later because its guest was denied. */
+  public boolean hasGivenUpSince(long micros) {
+    return gaveUpAt >= micros;
   }
 
   /** Some guests need half a minute until their readiness probe succeeds. */
