@@ -42,6 +42,11 @@ final class TaintRules {
   /** When each VM got its fencing token. Until then other deployments treat it as unprotected. */
   private final Map<String, Long> claimedAt = new HashMap<>();
 
+  /** A user can delete a Failover while a paused instance still has its write to send. */
+  private record Deleted(Stored failover, long at) {}
+
+  private final List<Deleted> deleted = new ArrayList<>();
+
   TaintRules(World world, StoredState truth, LongSupplier now, BiConsumer<String, String> found) {
     this.world = world;
     this.truth = truth;
@@ -54,6 +59,9 @@ final class TaintRules {
     Stored now = change.now();
     if (change.key().kind().equals(ResourceKind.VIRTUAL_MACHINE)) {
       recordToken(change);
+    }
+    if (change.key().kind().equals(ResourceKind.FAILOVER) && before != null && now == null) {
+      deleted.add(new Deleted(before, this.now.getAsLong()));
     }
     if (!change.author().ours() || !change.key().kind().equals(ResourceKind.NODE)) {
       return;
@@ -156,9 +164,12 @@ final class TaintRules {
   }
 
   private List<Stored> takingOff(String deployment, String node, Change change) {
-    return world
-        .at(World.QUORUM)
-        .list(ResourceKind.FAILOVER, "dr-" + deployment)
+    return Stream.concat(
+            world.at(World.QUORUM).list(ResourceKind.FAILOVER, null),
+            deleted.stream()
+                .filter(d -> d.at() >= change.author().decidedAt())
+                .map(Deleted::failover))
+        .filter(f -> f.key().namespace().equals("dr-" + deployment))
         .filter(f -> f.text("status", "targetCluster").equals(change.server().name()))
         .filter(f -> texts(f, "removed").contains(QuorumTaints.LOST + " on " + node))
         .toList();
