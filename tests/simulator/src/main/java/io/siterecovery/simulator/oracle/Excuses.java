@@ -63,8 +63,8 @@ record Excuses(World world, StoredState truth) {
 
   /**
    * A node cannot reach the other nodes of the target. That is an excuse only if none of them can
-   * replace it: each has older data, has the same data and is not UpToDate or lacks the node's
-   * quorum, or has rebooted and keeps its start-up taint.
+   * replace it: each has older data, or has the same data and is not UpToDate or lacks the node's
+   * quorum.
    */
   Optional<Excuse> survivorsCutOff(Machine machine, String target) {
     return when(
@@ -86,7 +86,7 @@ record Excuses(World world, StoredState truth) {
         Excuse.SURVIVORS_CUT_OFF);
   }
 
-  private boolean needsCutOffNode(DrbdResource disk, String site) {
+  private static boolean needsCutOffNode(DrbdResource disk, String site) {
     List<Replica> running =
         disk.replicas().stream().filter(r -> r.site().equals(site) && r.isUp()).toList();
     return running.size() > 1
@@ -95,12 +95,11 @@ record Excuses(World world, StoredState truth) {
             .anyMatch(cut -> running.stream().allMatch(r -> r.equals(cut) || !canReplace(r, cut)));
   }
 
-  private boolean canReplace(Replica other, Replica cut) {
-    return world.hosts().isOpen(other.node())
-        && (other.content() > cut.content()
-            || (other.content() == cut.content()
-                && other.upToDate()
-                && (other.hasQuorum() || !cut.hasQuorum())));
+  private static boolean canReplace(Replica other, Replica cut) {
+    return other.content() > cut.content()
+        || (other.content() == cut.content()
+            && other.upToDate()
+            && (other.hasQuorum() || !cut.hasQuorum()));
   }
 
   /** The group has not had to fail over, and the lost site has taken a disk's quorum with it. */
