@@ -103,6 +103,9 @@ public final class Schedule {
             : Clocks.agreeing(events);
     world = new World(layout, clocks, events, random.fork(), trace);
     world.hosts().openAfter(bugs.longestWait());
+    if (bugs.ignoresDualPrimaries()) {
+      world.servers().forEach(server -> server.admission().ignoreDualPrimaries());
+    }
     if (bugs.guardsOnlyTargetNode()) {
       world.servers().forEach(server -> server.admission().guardOnlyTargetNode());
     }

@@ -5,6 +5,7 @@ import io.siterecovery.model.ResourceKind;
 import io.siterecovery.simulator.engine.EventQueue;
 import io.siterecovery.simulator.engine.RandomSource;
 import io.siterecovery.simulator.engine.RunTrace;
+import io.siterecovery.simulator.world.Agent;
 import io.siterecovery.simulator.world.Author;
 import io.siterecovery.simulator.world.Group;
 import io.siterecovery.simulator.world.Machine;
@@ -61,7 +62,8 @@ final class VmOwners extends ScheduledActions {
 
   /**
    * Starts a VM at the second site before its group lists it, so that no fence is in the way. Half
-   * of the users then notice their mistake.
+   * of the users then notice their mistake. The start guard stops that guest, unless the node
+   * agents are down at that moment.
    */
   void startTwice() {
     Group group = anyGroup();
@@ -69,6 +71,13 @@ final class VmOwners extends ScheduledActions {
     List<String> others = othersThan(machine, group);
     if (!others.isEmpty()) {
       list(group, others, () -> "removes " + machine + " from " + group);
+      if (random.chance(0.5)) {
+        List<Agent> agents =
+            world.layout().nodes(World.WEST).stream().map(world.agents()::get).toList();
+        agents.forEach(Agent::stop);
+        later(
+            10, () -> agents.stream().filter(_ -> world.reaches(World.WEST)).forEach(Agent::start));
+      }
       power(USER, World.WEST, machine, true);
       if (random.chance(0.5)) {
         later(30, () -> power(USER, World.WEST, machine, false));

@@ -45,6 +45,11 @@ public interface Bugs {
     return false;
   }
 
+  /** Whether the start guard lets a guest boot on a disk that is in use at the other site. */
+  default boolean ignoresDualPrimaries() {
+    return false;
+  }
+
   /** Time after which a returning node is untainted without a release; empty for never. */
   default Optional<Duration> longestWait() {
     return Optional.empty();

@@ -36,8 +36,10 @@ import io.siterecovery.failover.core.status.AutomaticResponse.Observed;
 import io.siterecovery.failover.core.status.AutomaticResponse.Result;
 import io.siterecovery.failover.core.status.Diagnosis;
 import io.siterecovery.failover.core.status.SiteHealth;
+import io.siterecovery.failover.runtime.Ports;
 import io.siterecovery.model.FailoverSpec;
 import io.siterecovery.model.ResourceKind;
+import io.siterecovery.simulator.control.Bugs;
 import io.siterecovery.simulator.mutant.AlteredDecisions.Step;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -51,22 +53,10 @@ final class EmergencyMutants {
 
   static List<Mutant> all() {
     return List.of(
-        Mutant.acting(
+        new Mutant(
             "pods-are-not-exempt",
-            "the HA controller may evict the pods of protected VMs",
-            ports ->
-                AlteredApi.atSites(
-                    ports,
-                    sound ->
-                        new AlteredApi(sound) {
-                          @Override
-                          public Future<GenericKubernetesResource> mergePatch(
-                              ResourceKind kind, String namespace, String name, ObjectNode patch) {
-                            return kind.equals(ResourceKind.POD)
-                                ? Promise.<GenericKubernetesResource>promise().future()
-                                : super.mergePatch(kind, namespace, name, patch);
-                          }
-                        })),
+            "the HA controller may evict the pods of protected VMs, and their guests may boot again",
+            Unexempt::new),
         mutant(
             "any-quorum-counts",
             "a replica's quorum state is trusted although quorum is not configured",
@@ -222,6 +212,31 @@ final class EmergencyMutants {
 
     private static boolean silent(Optional<Diagnosis> diagnosis) {
       return diagnosis.filter(d -> d.health() == SiteHealth.UNKNOWN).isPresent();
+    }
+  }
+
+  /** Either safeguard alone prevents the second writer, so this bug removes both. */
+  private static final class Unexempt implements Bugs {
+
+    @Override
+    public boolean ignoresDualPrimaries() {
+      return true;
+    }
+
+    @Override
+    public Ports ports(Ports ports) {
+      return AlteredApi.atSites(
+          ports,
+          sound ->
+              new AlteredApi(sound) {
+                @Override
+                public Future<GenericKubernetesResource> mergePatch(
+                    ResourceKind kind, String namespace, String name, ObjectNode patch) {
+                  return kind.equals(ResourceKind.POD)
+                      ? Promise.<GenericKubernetesResource>promise().future()
+                      : super.mergePatch(kind, namespace, name, patch);
+                }
+              });
     }
   }
 
