@@ -171,8 +171,9 @@ class StartupTaintIT {
            "spec":{"capacity":{"storage":"1Gi"},"accessModes":["ReadWriteMany"],
            "claimRef":{"namespace":"shop","name":"%1$s"},
            "csi":{"driver":"linstor.csi.linbit.com","volumeHandle":"%1$s/0"}}}\
-          """;
-      admin.resource(volume.formatted(resource)).serverSideApply();
+          """
+              .formatted(resource);
+      admin.resource(volume).serverSideApply();
     }
     dump("Secondary", CONNECTED.replace("bravo", local).replace("Secondary", "Primary"));
     start(LONG);

@@ -111,8 +111,10 @@ record StartGuardRows(Target target, String namespace) {
   }
 
   private void markDual(String node, String pvcs) throws Exception {
-    String mark = "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}";
-    patch(node(node), mark.formatted(ApiGroups.DRBD_DUAL_PRIMARY, pvcs));
+    patch(
+        node(node),
+        "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}"
+            .formatted(ApiGroups.DRBD_DUAL_PRIMARY, pvcs));
   }
 
   private void cannotBoot(String vm) {
