@@ -84,8 +84,8 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>The price is that after any reboot, no protected VM of the site can start until the boot is
- * released. The guard does nothing for a site that was only cut off, because no node has rebooted
- * there. ADR 72 has the other limits.
+ * released. A site that was only cut off has no new boot, so the guard relies on its node agents.
+ * ADR 72 explains that, and the other limits.
  *
  * <h2>Example</h2>
  *
