@@ -164,7 +164,7 @@ spec:
                 - running
                 - stopped
               leftBehind:
-                description: VMs that were not recovered by a failover. They stay stopped at both sites until another failover recovers them.
+                description: VMs that were not recovered by a failover. They are fenced at both sites until another failover recovers them.
                 type: array
                 items:
                   type: string

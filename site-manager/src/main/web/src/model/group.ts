@@ -20,7 +20,7 @@ export interface Group {
   running?: number;
   unavailable: Record<string, Availability>;
   findings: Finding[];
-  /** VMs that the last failover did not recover. They are stopped at both sites. */
+  /** VMs that the last failover did not recover. They are fenced at both sites. */
   notRecovered: string[];
   priority: number;
   labels: Record<string, string>;

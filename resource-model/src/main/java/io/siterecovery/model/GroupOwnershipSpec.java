@@ -57,7 +57,7 @@ public record GroupOwnershipSpec(
         @Nullable String meant,
     @Schema(
             value =
-                "VMs that were not recovered by a failover. They stay stopped at "
+                "VMs that were not recovered by a failover. They are fenced at "
                     + "both sites until another failover recovers them.",
             maxItems = Names.MEMBERS)
         @Nullable List<String> leftBehind,

@@ -176,7 +176,7 @@ public record Group(
     return disks;
   }
 
-  /** VMs that an earlier failover skipped. They are stopped at both sites. */
+  /** VMs that an earlier failover skipped. They are fenced at both sites. */
   public List<Vm> notRecovered() {
     return members().stream().filter(Vm::isNotRecovered).toList();
   }

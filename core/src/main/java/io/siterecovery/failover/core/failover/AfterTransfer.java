@@ -157,7 +157,7 @@ final class AfterTransfer {
         accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
     return mismatches.isEmpty()
         ? new Completed(
-            accepted.withMoreNotRecovered(NotRecovered.unjoined(accepted, observed)), unjoined())
+            NotRecovered.withOthers(accepted, observed), unjoined())
         : new Failed(new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
   }
 

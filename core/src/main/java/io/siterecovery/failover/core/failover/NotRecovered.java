@@ -1,5 +1,6 @@
 package io.siterecovery.failover.core.failover;
 
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.messages.VmMessages;
 import io.siterecovery.model.UserText;
@@ -11,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A VM that is not recovered with the rest of its group. A member stays stopped at both sites until
+ * A VM that is not recovered with the rest of its group. A member stays fenced at both sites until
  * a later failover recovers it. A VM that has not joined is left as it is.
  *
  * @param why what was observed, and what to do about it
@@ -27,11 +28,20 @@ public record NotRecovered(String vm, String why) {
     why = UserText.shortened(why, MAX);
   }
 
-  /** The VMs that the group lists or selects, and that take no part in the failover. */
-  static List<NotRecovered> unjoined(AcceptedFailover accepted, Observation observed) {
-    return observed.target().unjoined().stream()
-        .map(vm -> new NotRecovered(vm.name(), VmMessages.unjoined(vm, accepted.target())))
-        .toList();
+  /**
+   * Adds the VMs that the group lists or selects, and that have taken no part in the failover. A
+   * member that was not listed at the transfer was not verified, and may be listed again since.
+   */
+  static AcceptedFailover withOthers(AcceptedFailover accepted, Observation observed) {
+    ClusterId target = accepted.target();
+    return accepted.withMoreNotRecovered(
+        Stream.concat(
+                observed.target().unjoined().stream()
+                    .map(vm -> new NotRecovered(vm.name(), VmMessages.unjoined(vm, target))),
+                observed.target().notRecovered().stream()
+                    .filter(vm -> !accepted.recalled().contains(vm))
+                    .map(vm -> new NotRecovered(vm, VmMessages.listedAgain(target))))
+            .toList());
   }
 
   public static Set<String> names(Collection<NotRecovered> all) {

@@ -64,7 +64,8 @@ public record Observation(
   }
 
   /**
-   * The VMs of the group at one site.
+   * The VMs of the group at one site. Each VM that the group lists or selects is in exactly one of
+   * {@code vms}, {@code unjoined} and {@code notRecovered}, so that each gets an outcome.
    *
    * @param desired the {@code desiredState} of the group's object there
    * @param lost the whole site is confirmed to be down, not only its API server
@@ -72,6 +73,7 @@ public record Observation(
    * @param missingPolicies network policies that the VMs have at the other site, and would lack
    *     here
    * @param unjoined VMs that the group lists or selects, and that have not joined it
+   * @param notRecovered listed VMs that the GroupOwnership keeps from starting here
    */
   public record Side(
       boolean reachable,
@@ -80,13 +82,15 @@ public record Observation(
       boolean lost,
       Set<String> closedNodes,
       List<String> missingPolicies,
-      List<UnprotectedVm> unjoined) {
+      List<UnprotectedVm> unjoined,
+      List<String> notRecovered) {
     public Side {
       vms = List.copyOf(vms);
 
       closedNodes = Set.copyOf(closedNodes);
       missingPolicies = List.copyOf(missingPolicies);
       unjoined = List.copyOf(unjoined);
+      notRecovered = List.copyOf(notRecovered);
     }
 
     public Side(
@@ -95,7 +99,7 @@ public record Observation(
         DesiredPower desired,
         boolean lost,
         Set<String> closedNodes) {
-      this(reachable, vms, desired, lost, closedNodes, List.of(), List.of());
+      this(reachable, vms, desired, lost, closedNodes, List.of(), List.of(), List.of());
     }
 
     public Side(boolean reachable, List<Vm> vms) {
@@ -112,7 +116,7 @@ public record Observation(
               lost,
               closedNodes,
               missingPolicies,
-              unjoined);
+              unjoined, notRecovered);
     }
 
     Side withoutHosts(Set<String> hosts) {
@@ -123,7 +127,7 @@ public record Observation(
           lost,
           closedNodes,
           missingPolicies,
-          unjoined);
+          unjoined, notRecovered);
     }
 
     /** VMs that are not known to exist at this site. */
@@ -136,7 +140,7 @@ public record Observation(
 
     /** The same site, marked as lost, so that no step waits for it. */
     public Side asLost() {
-      return new Side(reachable, vms, desired, true, closedNodes, missingPolicies, unjoined);
+      return new Side(reachable, vms, desired, true, closedNodes, missingPolicies, unjoined, notRecovered);
     }
 
     /**

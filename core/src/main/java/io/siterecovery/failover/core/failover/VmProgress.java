@@ -73,7 +73,7 @@ public final class VmProgress {
       case Active active -> active.accepted().notRecovered();
       case Completed(var last, _) -> last.notRecovered();
       case Failed(_, var rolledBack) when !rolledBack ->
-          accepted.withMoreNotRecovered(NotRecovered.unjoined(accepted, observed)).notRecovered();
+          NotRecovered.withOthers(accepted, observed).notRecovered();
       case Pending _, DryRunPassed _, Failed _ -> accepted.notRecovered();
     };
   }

@@ -97,6 +97,11 @@ public final class VmMessages {
         .formatted(vm.message(), retry(target));
   }
 
+  public static String listedAgain(ClusterId target) {
+    return "the group did not list it when its disks were to be verified, so it was not started; "
+        + retry(target);
+  }
+
   public static String notJoined(List<String> vms) {
     return "VMs that have not joined the group were not failed over: "
         + UserText.names(vms, vm -> vm);

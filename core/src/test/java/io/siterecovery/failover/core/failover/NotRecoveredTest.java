@@ -175,6 +175,28 @@ class NotRecoveredTest extends FailoverScene {
   }
 
   @Test
+  void a_member_that_is_listed_again_after_the_transfer_is_named_at_the_end() {
+    world.ownership = GRANTED;
+    world.target =
+        new Side(
+            true,
+            List.of(vm("vm", Power.UP, "")),
+            DesiredPower.RUNNING,
+            false,
+            Set.of(),
+            List.of(),
+            List.of(),
+            List.of("again"));
+
+    Completed completed = (Completed) decide(new StartingVms(accepted(), LATER)).next();
+
+    assertThat(completed.accepted().notRecovered())
+        .singleElement()
+        .satisfies(
+            vm -> assertThat(vm.vm() + ": " + vm.why()).startsWith("again: the group did not list it"));
+  }
+
+  @Test
   void a_vm_that_has_not_joined_is_named_at_the_end() {
     world.ownership = GRANTED;
     world.target =
@@ -185,7 +207,7 @@ class NotRecoveredTest extends FailoverScene {
             false,
             Set.of(),
             List.of(),
-            List.of(new UnprotectedVm("new", UnprotectedVm.NO_GROUP, "it is late")));
+            List.of(new UnprotectedVm("new", UnprotectedVm.NO_GROUP, "it is late")), List.of());
 
     Completed completed = (Completed) decide(new StartingVms(accepted(), LATER)).next();
 

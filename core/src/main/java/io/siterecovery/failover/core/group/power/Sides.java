@@ -90,7 +90,8 @@ public record Sides(GroupObservation observed) {
         false,
         site.closedNodes(),
         missingPolicies(site.cluster()),
-        unjoined);
+        unjoined,
+        site.members().stream().map(Member::name).filter(left::contains).toList());
   }
 
   private boolean isUnconfirmed(Member member, List<GroupVolume> disks) {
