@@ -61,15 +61,8 @@ final class Episode {
             events,
             random.fork(),
             trace,
-            new ProcessEnvironment(
-                world,
-                new Network(random.fork()),
-                interruption,
-                Bugs.NONE,
-                () -> 0,
-                () -> 0,
-                oracle::called,
-                oracle.isolation()::published));
+            new ProcessEnvironment(world, new Network(random.fork()), interruption, Bugs.NONE)
+                .seenBy(oracle::called, oracle.isolation()::published));
     world.at(World.QUORUM).listen(this::ownershipChanged);
   }
 

@@ -85,15 +85,8 @@ final class LaggingRecovery implements WriteInterceptor {
             events,
             random.fork(),
             trace,
-            new ProcessEnvironment(
-                world,
-                network,
-                this,
-                new Counting(),
-                () -> 0,
-                () -> 0,
-                oracle::called,
-                oracle.isolation()::published));
+            new ProcessEnvironment(world, network, this, new Counting())
+                .seenBy(oracle::called, oracle.isolation()::published));
   }
 
   Outcome run() {

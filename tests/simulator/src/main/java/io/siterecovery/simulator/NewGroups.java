@@ -63,15 +63,7 @@ final class NewGroups implements WriteInterceptor {
             events,
             random.fork(),
             trace,
-            new ProcessEnvironment(
-                world,
-                new Network(random.fork()),
-                this,
-                new Counting(task),
-                () -> 0,
-                () -> 0,
-                (_, _, _) -> {},
-                (_, _, _) -> {}));
+            new ProcessEnvironment(world, new Network(random.fork()), this, new Counting(task)));
   }
 
   /** Returns the counts as the results of the outcome. */

@@ -142,15 +142,10 @@ final class PlanSchedule {
             events,
             random.fork(),
             trace,
-            new ProcessEnvironment(
-                world,
-                network,
-                interruption,
-                bugs,
-                () -> 0,
-                () -> 0,
-                oracle == null ? (_, _, _) -> called() : oracle::called,
-                oracle == null ? (_, _, _) -> {} : oracle.isolation()::published));
+            new ProcessEnvironment(world, network, interruption, bugs)
+                .seenBy(
+                    oracle == null ? (_, _, _) -> called() : oracle::called,
+                    oracle == null ? (_, _, _) -> {} : oracle.isolation()::published));
     testRules =
         oracle == null
             ? new TestFailoverRules(world, events, control::anyAtWork, this::found)

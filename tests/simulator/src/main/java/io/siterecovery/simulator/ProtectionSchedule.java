@@ -226,15 +226,8 @@ final class ProtectionSchedule {
         events,
         random.fork(),
         trace,
-        new ProcessEnvironment(
-            world,
-            network,
-            writes,
-            Bugs.NONE,
-            watchFaultRate,
-            topicFaultRate,
-            (_, _, _) -> {},
-            (_, _, _) -> {}));
+        new ProcessEnvironment(world, network, writes, Bugs.NONE)
+            .withFaults(watchFaultRate, topicFaultRate));
   }
 
   private void await(BooleanSupplier condition) {

@@ -274,15 +274,8 @@ final class SnapshotSchedule {
         events,
         random.fork(),
         trace,
-        new ProcessEnvironment(
-            world,
-            network,
-            writes,
-            bugs,
-            watchFaultRate,
-            topicFaultRate,
-            (_, _, _) -> {},
-            (_, _, _) -> {}));
+        new ProcessEnvironment(world, network, writes, bugs)
+            .withFaults(watchFaultRate, topicFaultRate));
   }
 
   private void await(BooleanSupplier condition) {

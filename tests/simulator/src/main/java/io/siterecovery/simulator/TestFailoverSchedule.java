@@ -76,15 +76,8 @@ final class TestFailoverSchedule {
             events,
             random.fork(),
             trace,
-            new ProcessEnvironment(
-                world,
-                new Network(random.fork()),
-                interruption,
-                bugs,
-                () -> 0,
-                () -> 0,
-                (_, _, _) -> called(),
-                (_, _, _) -> {}));
+            new ProcessEnvironment(world, new Network(random.fork()), interruption, bugs)
+                .seenBy((_, _, _) -> called(), (_, _, _) -> {}));
     rules = new TestFailoverRules(world, events, control::anyAtWork, this::found);
   }
 

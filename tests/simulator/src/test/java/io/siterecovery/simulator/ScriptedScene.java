@@ -55,14 +55,8 @@ abstract class ScriptedScene {
           random.fork(),
           trace,
           new ProcessEnvironment(
-              world,
-              network,
-              (_, _, _) -> WriteInterceptor.Action.GO_ON,
-              Bugs.NONE,
-              () -> 0,
-              () -> 0,
-              oracle::called,
-              oracle.isolation()::published));
+                  world, network, (_, _, _) -> WriteInterceptor.Action.GO_ON, Bugs.NONE)
+              .seenBy(oracle::called, oracle.isolation()::published));
 
   void pass(int seconds) {
     long end = events.micros() + seconds * EventQueue.SECOND;

@@ -26,6 +26,22 @@ public record ProcessEnvironment(
     Calls calls,
     Published published) {
 
+  /** Watches and topics deliver everything at once, and nothing sees the calls and records. */
+  public ProcessEnvironment(
+      World world, Network network, WriteInterceptor interference, Bugs bugs) {
+    this(world, network, interference, bugs, () -> 0, () -> 0, (_, _, _) -> {}, (_, _, _) -> {});
+  }
+
+  public ProcessEnvironment withFaults(DoubleSupplier watches, DoubleSupplier topics) {
+    return new ProcessEnvironment(
+        world, network, interference, bugs, watches, topics, calls, published);
+  }
+
+  public ProcessEnvironment seenBy(Calls counter, Published receiver) {
+    return new ProcessEnvironment(
+        world, network, interference, bugs, watchFaultRate, topicFaultRate, counter, receiver);
+  }
+
   KubernetesApi client(Process process, Tenant tenant, String cluster) {
     return new ApiClient(
         process,
