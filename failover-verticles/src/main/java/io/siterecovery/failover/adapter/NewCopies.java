@@ -30,9 +30,9 @@ public final class NewCopies {
       if (claims.isEmpty()) {
         return Future.succeededFuture(Optional.empty());
       }
-      return RunningVms.podsOn(site, namespace, claims)
+      return RunningVms.podsOn(site, namespace, claims, _ -> true)
           .map(pods ->
-              pods.stream()
+              pods.keySet().stream()
                   .sorted()
                   .findFirst()
                   .map(pod ->

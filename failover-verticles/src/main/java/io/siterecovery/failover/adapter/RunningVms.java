@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,35 +67,65 @@ public final class RunningVms {
                 instances.result(), pods.result(), attachments.result(), owners, hosts));
   }
 
-  /** The pods that use one of these PVCs, or would once it exists. */
-  public static Future<List<String>> podsOn(
-      KubernetesApi cluster, String namespace, Set<String> claims) {
-    return cluster.find(
-        ResourceKind.POD,
-        namespace,
-        null,
-        pod -> !isFinal(pod) && claimsOf(pod).anyMatch(claims::contains));
+  /**
+   * The pods that use one of these PVCs, or would once it exists, each with such a PVC. The DRBD
+   * Operator's holder pods do not count, because they never open a disk.
+   *
+   * @param which selects among the pods that have not finished
+   */
+  public static Future<Map<String, String>> podsOn(
+      KubernetesApi cluster, String namespace, Set<String> claims, Predicate<JsonNode> which) {
+    Map<String, String> used = new ConcurrentHashMap<>();
+    return cluster
+        .find(
+            ResourceKind.POD,
+            namespace,
+            null,
+            pod ->
+                !isFinal(pod)
+                    && !pod.at("/metadata/labels").has("drbd.io/resource")
+                    && which.test(pod)
+                    && isOf(claimOf(pod, claims), pod, used))
+        .map(used);
+  }
+
+  /** Whether a pod would stay after these VMs have stopped. */
+  public static boolean outlasts(JsonNode pod, Set<String> vms) {
+    return !isLauncher(pod, vms)
+        && !componentOf(pod).equals("hotplug-disk")
+        && !pod.path("metadata").hasNonNull("deletionTimestamp");
   }
 
   private static @Nullable String ownerOf(
       JsonNode pod, Set<String> vms, Map<String, String> claims) {
-    boolean isLauncher =
-        pod.at("/metadata/labels").path("kubevirt.io").asText().equals("virt-launcher");
-    return isLauncher && vms.contains(vmOf(pod))
-        ? vmOf(pod)
-        : claimsOf(pod).filter(claims::containsKey).map(claims::get).findFirst().orElse(null);
-  }
-
-  private static Stream<String> claimsOf(JsonNode pod) {
-    return pod.at("/spec/volumes").findValuesAsText("claimName").stream();
-  }
-
-  /** Records the VM of an object. Returns whether the object belongs to one of these VMs. */
-  private static boolean isOf(@Nullable String vm, JsonNode object, Map<String, String> owners) {
-    if (vm != null) {
-      owners.put(object.at("/metadata/name").asText(), vm);
+    if (isLauncher(pod, vms)) {
+      return vmOf(pod);
     }
-    return vm != null;
+    String claim = claimOf(pod, claims.keySet());
+    return claim == null ? null : claims.get(claim);
+  }
+
+  private static boolean isLauncher(JsonNode pod, Set<String> vms) {
+    return componentOf(pod).equals("virt-launcher") && vms.contains(vmOf(pod));
+  }
+
+  private static String componentOf(JsonNode pod) {
+    return pod.at("/metadata/labels").path("kubevirt.io").asText();
+  }
+
+  private static @Nullable String claimOf(JsonNode pod, Set<String> claims) {
+    return pod.at("/spec/volumes").findValuesAsText("claimName").stream()
+        .filter(claims::contains)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Records the VM or PVC that was found for an object, and returns whether one was. */
+  private static boolean isOf(@Nullable String owner, JsonNode object, Map<String, String> owners) {
+    if (owner != null) {
+      owners.put(object.at("/metadata/name").asText(), owner);
+    }
+    return owner != null;
   }
 
   /** Records the node of an object. If a VM has objects on two nodes, its node is unknown. */

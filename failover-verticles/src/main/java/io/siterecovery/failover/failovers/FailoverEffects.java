@@ -86,6 +86,25 @@ public final class FailoverEffects {
         ports.cluster(site.cluster().name()), group.namespace(), vms, claims, volumes);
   }
 
+  /**
+   * The pods that {@link #inspect} would still find once the VMs have stopped, each with its PVC.
+   * It is empty if they cannot be read, because the inspection still finds them.
+   */
+  public Future<Map<String, String>> otherPods(GroupId group, Site site) {
+    Set<String> vms = site.members().stream().map(Member::name).collect(Collectors.toSet());
+    Set<String> claims =
+        site.members().stream()
+            .flatMap(member -> member.disks().stream())
+            .map(Disk::claim)
+            .collect(Collectors.toSet());
+    return RunningVms.podsOn(
+            ports.cluster(site.cluster().name()),
+            group.namespace(),
+            claims,
+            pod -> RunningVms.outlasts(pod, vms))
+        .otherwise(Map.of());
+  }
+
   private Future<?> topicEnds(Site site, GroupObservation observed, Map<String, Long> ends) {
     Set<String> siteIds =
         observed.replication().reports().stream()

@@ -110,7 +110,8 @@ public final class Failovers implements Capability {
     this.fieldManagers = adapters.fieldManagers();
     TaintRemoval taintRemoval = new TaintRemoval(runtime, views, adapters.nodeTaints(), ownerships);
     this.storage = new StorageReader(services.ports(), runtime);
-    this.preflightRunner = new PreflightRunner(services, observer, taintRemoval, storage);
+    this.preflightRunner =
+        new PreflightRunner(services, observer, taintRemoval, storage, adapters.effects());
     this.steps = new StepWriter(services, adapters);
     this.executor = new FailoverEffectExecutor(runtime, views, adapters, taintRemoval);
     this.progressReports = new ProgressReports(observer, runtime.tenant());

@@ -14,6 +14,7 @@ import io.siterecovery.failover.core.failover.OutageRefusals;
 import io.siterecovery.failover.core.failover.Preflight;
 import io.siterecovery.failover.core.fit.Storage;
 import io.siterecovery.failover.core.fit.Usage;
+import io.siterecovery.failover.core.group.model.GroupObservation;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.request.RequestPolicy;
 import io.siterecovery.failover.core.taint.AffectedGroups;
@@ -27,6 +28,7 @@ import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.ResourceKind;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /** Runs the preflight checks for Failovers that have not started. */
@@ -43,13 +45,15 @@ final class PreflightRunner {
   private final TaintRemoval taintRemoval;
   private final TargetUsage usage;
   private final StorageReader storage;
+  private final FailoverEffects effects;
   private final TenantRuntime runtime;
 
   PreflightRunner(
       DeploymentServices services,
       FailoverObserver observer,
       TaintRemoval taintRemoval,
-      StorageReader storage) {
+      StorageReader storage,
+      FailoverEffects effects) {
     this.decisions = services.decisions();
     this.observer = observer;
     this.views = services.views();
@@ -58,6 +62,7 @@ final class PreflightRunner {
     this.taintRemoval = taintRemoval;
     this.usage = new TargetUsage(services);
     this.storage = storage;
+    this.effects = effects;
     this.runtime = services.runtime();
   }
 
@@ -85,8 +90,8 @@ final class PreflightRunner {
 
   /**
    * Evaluates a request. API servers are queried last, and only if all other checks pass: for what
-   * is in use at the target of a planned failover, for its storage, and for the groups on tainted
-   * nodes.
+   * is in use at the target of a planned failover, for its storage, for other pods on the source's
+   * PVCs, and for the groups on tainted nodes.
    */
   private FailoverState evaluateNew(
       Pending pending, Stored stored, Preflight.Observed observed, FailoverMemory memory) {
@@ -112,22 +117,29 @@ final class PreflightRunner {
 
   /** An emergency failover reads nothing, and neither does its dry run once the source is lost. */
   private Optional<Usage> read(AcceptedFailover accepted, Stored stored) {
-    if (accepted.isRetry()) {
+    boolean isForecast = stored.request().isDryRun() && views.known(accepted.source());
+    if (accepted.isRetry() || (accepted.isEmergency() && !isForecast)) {
       return Optional.empty();
     }
+    GroupObservation group = observer.group(accepted.group(), runtime.now());
     if (accepted.isEmergency()) {
-      return stored.request().isDryRun() && views.known(accepted.source())
-          ? Optional.of(Usage.UNREAD.withStorage(await(storage(accepted, EMERGENCY_PATIENCE))))
-          : Optional.empty();
+      return Optional.of(
+          Usage.UNREAD.withStorage(await(storage(accepted, group, EMERGENCY_PATIENCE))));
     }
-    Future<Storage> disks = storage(accepted, StorageReader.TIMEOUT);
-    return Optional.of(usage.read(accepted, stored.fact()).withStorage(await(disks)));
+    Future<Storage> disks = storage(accepted, group, StorageReader.TIMEOUT);
+    Future<Map<String, String>> pods =
+        effects.otherPods(accepted.group(), group.site(accepted.source()).orElseThrow());
+    return Optional.of(
+        usage
+            .read(accepted, stored.fact())
+            .withStorage(await(disks))
+            .withPodsAtSource(await(pods)));
   }
 
-  private Future<Storage> storage(AcceptedFailover accepted, Duration patience) {
-    GroupFit group = new GroupFit(observer.group(accepted.group(), runtime.now()));
+  private Future<Storage> storage(
+      AcceptedFailover accepted, GroupObservation group, Duration patience) {
     return storage.read(
-        group.volumes(accepted.target()),
+        new GroupFit(group).volumes(accepted.target()),
         Optional.of(accepted.source()),
         accepted.target(),
         patience);

@@ -5,6 +5,7 @@ import static io.siterecovery.tests.failover.FailoverWorld.completes;
 import static io.siterecovery.tests.failover.FailoverWorld.failover;
 import static io.siterecovery.tests.failover.FailoverWorld.group;
 import static io.siterecovery.tests.failover.FailoverWorld.healthy;
+import static io.siterecovery.tests.failover.FailoverWorld.refusal;
 import static io.siterecovery.tests.failover.Worlds.vmsFor;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,12 +62,26 @@ class FencedDisksE2E {
     String pvc = in.primary.field("vm", "database-primary", NAMESPACE, "{..claimName}");
     isOpenOnlyAt(in.primary, in.dr, pvc, "cluster1");
 
+    aPodAtTheSourceRefusesTheFailover(in, pvc);
+
     in.primary.apply(failover(CANONICAL, NAMESPACE, "fenced-away", "fenced", "dr"));
     completes(in.primary, NAMESPACE, "fenced-away");
     isOpenOnlyAt(in.dr, in.primary, pvc, "cluster2");
 
     assertThat(in.quorum.feed("", "delete", "own", "production.fenced", "-n", "dr-prod").text())
         .contains("keeps its group from running at both sites");
+  }
+
+  private static void aPodAtTheSourceRefusesTheFailover(FailoverWorld in, String pvc) {
+    String guest = in.primary.field("vmi", "database-primary", NAMESPACE, "{.metadata.uid}");
+    in.primary.apply(USERS.getFirst().formatted(pvc));
+    in.primary.apply(failover(CANONICAL, NAMESPACE, "fenced-early", "fenced", "dr"));
+
+    assertThat(refusal(in.primary, NAMESPACE, "fenced-early"))
+        .contains("database-primary: pod reader uses PVC " + pvc + " on cluster1", "delete them");
+    assertThat(in.primary.field("vmi", "database-primary", NAMESPACE, "{.metadata.uid}"))
+        .isEqualTo(guest);
+    in.primary.feed("", "delete", "pod", "reader", "-n", NAMESPACE);
   }
 
   private static void isOpenOnlyAt(Kubectl active, Kubectl standby, String pvc, String site) {

@@ -156,8 +156,7 @@ final class AfterTransfer {
     List<ProofGap> mismatches =
         accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
     return mismatches.isEmpty()
-        ? new Completed(
-            NotRecovered.withOthers(accepted, observed), unjoined())
+        ? new Completed(NotRecovered.withOthers(accepted, observed), unjoined())
         : new Failed(new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
   }
 

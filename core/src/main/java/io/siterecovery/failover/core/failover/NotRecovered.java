@@ -1,8 +1,8 @@
 package io.siterecovery.failover.core.failover;
 
-import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.messages.VmMessages;
+import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.model.UserText;
 import java.util.Collection;
 import java.util.List;

@@ -116,7 +116,8 @@ public record Observation(
               lost,
               closedNodes,
               missingPolicies,
-              unjoined, notRecovered);
+              unjoined,
+              notRecovered);
     }
 
     Side withoutHosts(Set<String> hosts) {
@@ -127,7 +128,8 @@ public record Observation(
           lost,
           closedNodes,
           missingPolicies,
-          unjoined, notRecovered);
+          unjoined,
+          notRecovered);
     }
 
     /** VMs that are not known to exist at this site. */
@@ -140,7 +142,8 @@ public record Observation(
 
     /** The same site, marked as lost, so that no step waits for it. */
     public Side asLost() {
-      return new Side(reachable, vms, desired, true, closedNodes, missingPolicies, unjoined, notRecovered);
+      return new Side(
+          reachable, vms, desired, true, closedNodes, missingPolicies, unjoined, notRecovered);
     }
 
     /**

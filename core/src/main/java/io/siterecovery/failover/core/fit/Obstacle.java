@@ -12,7 +12,8 @@ import java.util.function.Function;
 /**
  * Why one VM could not start at a site.
  *
- * @param detail what was observed. It never names a pod, which may be another tenant's
+ * @param detail what was observed. It names no pod of another namespace, which may be another
+ *     tenant's
  */
 public record Obstacle(String namespace, String vm, Cause cause, String detail) {
 
@@ -39,6 +40,8 @@ public record Obstacle(String namespace, String vm, Cause cause, String detail) 
     CORDONED,
     CAPACITY,
     QUOTA,
+    /** A pod would keep a disk open at the source, so the VM would be stopped in vain. */
+    POD_AT_SOURCE,
     /** The nodes, their virt-handlers or their node agents are not ready. */
     NOT_READY,
     /** KubeVirt creates a new VMI only after the previous one is gone. */
@@ -112,6 +115,7 @@ public record Obstacle(String namespace, String vm, Cause cause, String detail) 
       case CAPACITY ->
           "add nodes there, or stop other VMs, which a plan does with spec.suspend" + override;
       case QUOTA -> "raise the limit there" + override;
+      case POD_AT_SOURCE -> "wait until these pods have finished, or delete them";
       case NOT_READY -> "find out why the nodes there are not ready";
       case VMI_TERMINATING ->
           "wait until the VMI there is gone. If it stays, check its node and its finalizers";

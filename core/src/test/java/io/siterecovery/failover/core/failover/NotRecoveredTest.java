@@ -192,8 +192,8 @@ class NotRecoveredTest extends FailoverScene {
 
     assertThat(completed.accepted().notRecovered())
         .singleElement()
-        .satisfies(
-            vm -> assertThat(vm.vm() + ": " + vm.why()).startsWith("again: the group did not list it"));
+        .satisfies(vm ->
+            assertThat(vm.vm() + ": " + vm.why()).startsWith("again: the group did not list it"));
   }
 
   @Test
@@ -207,7 +207,8 @@ class NotRecoveredTest extends FailoverScene {
             false,
             Set.of(),
             List.of(),
-            List.of(new UnprotectedVm("new", UnprotectedVm.NO_GROUP, "it is late")), List.of());
+            List.of(new UnprotectedVm("new", UnprotectedVm.NO_GROUP, "it is late")),
+            List.of());
 
     Completed completed = (Completed) decide(new StartingVms(accepted(), LATER)).next();
 

@@ -159,7 +159,8 @@ final class PossibleObservations {
         /* closedNodes= */ choose.rarely() ? Set.of("n2") : Set.of(),
         /* missingPolicies= */ choose.rarelyOneOf(List.of("deny-all")),
         /* unjoined= */ choose.rarelyOneOf(
-            List.of(new UnprotectedVm("d", UnprotectedVm.NO_GROUP, "it is late"))));
+            List.of(new UnprotectedVm("d", UnprotectedVm.NO_GROUP, "it is late"))),
+        /* notRecovered= */ choose.rarelyOneOf(List.of("e")));
   }
 
   Replication anyReplication() {

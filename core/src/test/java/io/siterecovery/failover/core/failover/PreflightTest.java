@@ -252,7 +252,15 @@ class PreflightTest extends PreflightScene {
     wanted = SOURCE;
     UnprotectedVm late = new UnprotectedVm("late", UnprotectedVm.NO_GROUP, "it runs elsewhere");
     source =
-        new Side(true, source.vms(), source.desired(), false, Set.of(), List.of(), List.of(late), List.of());
+        new Side(
+            true,
+            source.vms(),
+            source.desired(),
+            false,
+            Set.of(),
+            List.of(),
+            List.of(late),
+            List.of());
 
     assertThat(evaluate())
         .isInstanceOfSatisfying(

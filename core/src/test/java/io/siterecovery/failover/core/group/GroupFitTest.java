@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group;
 
 import static io.siterecovery.failover.core.Fixtures.NOW;
+import static io.siterecovery.failover.core.Fixtures.SOURCE;
 import static io.siterecovery.failover.core.Fixtures.TARGET;
 import static io.siterecovery.failover.core.fit.Sites.GIB;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +14,7 @@ import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.fit.Sites;
+import io.siterecovery.failover.core.fit.Usage;
 import io.siterecovery.failover.core.group.status.GroupFit;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.proof.Layout;
@@ -58,6 +60,17 @@ class GroupFitTest extends GroupScene {
     assertThat(inEmergency.remarks())
         .first()
         .isEqualTo("would wait to start on cluster2: vm: node n2 is cordoned");
+  }
+
+  @Test
+  void a_pod_on_a_pvc_at_the_source_is_an_obstacle_for_its_vm() {
+    String claim =
+        observe().site(SOURCE).orElseThrow().members().getFirst().disks().getFirst().claim();
+    Usage read = Usage.UNREAD.withPodsAtSource(Map.of("backup", claim, "other", "unprotected"));
+
+    assertThat(new GroupFit(observe()).check(TARGET, read).obstacles())
+        .extracting(one -> one.vm() + ": " + one.detail())
+        .containsExactly("vm: pod backup uses PVC " + claim + " on cluster1");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.siterecovery.failover.core.group.status;
 
 import io.siterecovery.events.cluster.PersistentVolumeFact;
+import io.siterecovery.failover.core.collections.Indexed;
 import io.siterecovery.failover.core.definition.SyncResult;
 import io.siterecovery.failover.core.failover.Observation.Power;
 import io.siterecovery.failover.core.fit.AttachCheck;
@@ -59,7 +60,8 @@ public record GroupFit(GroupObservation observed) {
         .filter(Site::known)
         .map(site ->
             StartCheck.of(site.nodes(), usage, List.of(starting(target)))
-                .and(terminating(site), ignored()))
+                .and(terminating(site), ignored())
+                .and(inUse(observed.otherThan(target), usage.podsAtSource()), ignored()))
         .orElse(StartCheck.CLEAR);
   }
 
@@ -141,6 +143,24 @@ public record GroupFit(GroupObservation observed) {
                 vm.name(),
                 Obstacle.Cause.VMI_TERMINATING,
                 "the previous VMI is still terminating"))
+        .toList();
+  }
+
+  /** A failover does not verify the VMs that the previous one did not bring to its source. */
+  private List<Obstacle> inUse(ClusterId source, Map<String, String> pods) {
+    Indexed<String> users = Indexed.by(pods::get, pods.keySet().stream().sorted().toList());
+    return observed.site(source).stream()
+        .flatMap(site -> site.members().stream())
+        .flatMap(vm ->
+            vm.disks().stream()
+                .flatMap(disk -> users.with(disk.claim()).stream())
+                .filter(_ -> !observed.notRecoveredAt(source).contains(vm.name()))
+                .map(pod ->
+                    new Obstacle(
+                        observed.group().namespace(),
+                        vm.name(),
+                        Obstacle.Cause.POD_AT_SOURCE,
+                        "pod %s uses PVC %s on %s".formatted(pod, pods.get(pod), source))))
         .toList();
   }
 
