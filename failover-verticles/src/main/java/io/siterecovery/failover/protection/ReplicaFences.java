@@ -4,6 +4,7 @@ import static io.vertx.core.Future.await;
 
 import io.siterecovery.failover.adapter.FencePolicies;
 import io.siterecovery.failover.adapter.NewCopies;
+import io.siterecovery.failover.adapter.RunningVms;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.FencingToken;
@@ -26,7 +27,7 @@ record ReplicaFences(DeploymentServices services, ProtectionObserver observer) {
   /**
    * Fences the replicas at the other site, unless one of the sites has them fenced.
    *
-   * @return what has to happen before DRBD may be brought up there
+   * @return what has to happen before DRBD may be brought up at both sites
    */
   Optional<String> ensure(ObservedRequest request) {
     String there = observer.there(request);
@@ -38,14 +39,36 @@ record ReplicaFences(DeploymentServices services, ProtectionObserver observer) {
       write(request, missing);
     }
     KubernetesApi site = services.ports().cluster(there);
+    Set<String> claims = entries.stream().map(FenceEntries::name).collect(Collectors.toSet());
+    return await(
+            NewCopies.obstacle(
+                FencePolicies.enforces(site, namespace, entries), site, namespace, claims))
+        .or(() -> podBelowDrbd(request));
+  }
+
+  /** What such a pod writes would bypass DRBD, and never reach the other site. */
+  private Optional<String> podBelowDrbd(ObservedRequest request) {
+    String here = observer.here(request);
+    String namespace = request.spec().vmNamespace();
+    Set<String> vm = Set.of(request.spec().vmName());
     Set<String> claims =
-        entries.stream()
-            .filter(FenceEntries::isClaim)
+        entries(request, here).stream()
+            .filter(entry -> !FenceEntries.isClaim(entry))
             .map(FenceEntries::name)
             .collect(Collectors.toSet());
     return await(
-        NewCopies.obstacle(
-            FencePolicies.enforces(site, namespace, entries), site, namespace, claims));
+            RunningVms.podsOn(
+                services.ports().cluster(here),
+                namespace,
+                claims,
+                pod -> RunningVms.outlasts(pod, vm)))
+        .keySet()
+        .stream()
+        .sorted()
+        .findFirst()
+        .map(pod ->
+            "the pod %s/%s on %s has finished or you delete it, because its writes to the VM's disk would not be replicated"
+                .formatted(namespace, pod, here));
   }
 
   /** For a VM that an earlier release has protected. A group fences its own members. */

@@ -49,6 +49,16 @@ class ProtectionE2E {
         snapshotClassName: linstor-csi-snapshot-class
       """;
 
+  private static final String BACKUP =
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: backup, namespace: ledger}
+      spec:
+        containers: [{name: backup, image: backup}]
+        volumes: [{name: disk, persistentVolumeClaim: {claimName: shared-disk}}]
+      """;
+
   @RegisterExtension static final SharedWorld<FailoverWorld> WORLD = Worlds.quickstart();
 
   @Test
@@ -123,6 +133,25 @@ class ProtectionE2E {
     assertThat(earlier.code()).isEqualTo(1);
     assertThat(earlier.text().replaceAll("\\s+", " "))
         .contains("DRBD Operator's disks have no earlier snapshots", "pgctl test ledger -n ledger");
+  }
+
+  @Test
+  void a_vm_keeps_running_while_another_pod_would_write_below_drbd(FailoverWorld in) {
+    ProtectedVms vms = ProtectedVms.start(in, "shared");
+    String guest = vms.guest("shared");
+    in.primary.apply(BACKUP);
+    in.quorum.apply(request("shared"));
+
+    await()
+        .atMost(FailoverWorld.TIMEOUT)
+        .until(
+            () -> vms.message("shared"),
+            text -> text.contains("ledger/backup") || !vms.guest("shared").equals(guest));
+    assertThat(vms.message("shared")).contains("the pod ledger/backup on cluster1 has finished");
+
+    in.primary.ok("delete", "pod", "backup", "-n", NAMESPACE);
+    vms.reaches("shared", "Protected");
+    vms.unprotect("shared");
   }
 
   /** Git applies a deployment and its requests together. */
