@@ -218,9 +218,12 @@ public final class Schedule {
     if (wanted.contains(FaultKind.RESCUES)) {
       layout = Disaster.layout(layout, wanted);
     }
+    // The DRBD Operator's disks are at both sites before a group has them.
     if (wanted.contains(FaultKind.DISKS)
         || wanted.contains(FaultKind.NETWORKS)
-        || (wanted.contains(FaultKind.PODS) && random.chance(0.5))) {
+        || (wanted.contains(FaultKind.PODS)
+            && !wanted.contains(FaultKind.OPERATOR)
+            && random.chance(0.5))) {
       layout = layout.emptied();
     }
     if (wanted.contains(FaultKind.UNREACHABLE)) {
