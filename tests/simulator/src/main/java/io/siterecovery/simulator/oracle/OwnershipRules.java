@@ -269,13 +269,20 @@ final class OwnershipRules {
     boolean confirmed = truth.users().confirmation(failover.uid()).isPresent();
     boolean recorded =
         failover.at("status", "conditions").findValuesAsText("type").contains("SafetyOverridden");
+    if (confirmed && recorded) {
+      // A VM that a user has removed from the group at the lost site is transferred all the same.
+      group.machines().stream()
+          .filter(m ->
+              machines.contains(m)
+                  || (next.hasMember(m.name()) && !next.notRecovered().contains(m.name())))
+          .forEach(m -> confirmedOff.transferred(m, from));
+    }
     for (Machine machine : machines) {
       Optional<Guest> alive =
           world.kubeVirt(from).guest(machine).filter(g -> !g.isOff() && !writes.excused(g));
       cutOff.transferred(machine, from);
-      if (confirmed && recorded) {
-        confirmedOff.transferred(machine, from);
-      } else if (alive.filter(guest -> guest.canWriteSince(decidedAt)).isPresent()) {
+      if (!(confirmed && recorded)
+          && alive.filter(guest -> guest.canWriteSince(decidedAt)).isPresent()) {
         found.accept(
             "SingleWriter",
             "ownership was transferred to " + to + " while " + alive.get() + " can write");
