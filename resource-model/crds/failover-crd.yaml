@@ -121,7 +121,7 @@ spec:
                 type: object
                 properties:
                   discard:
-                    description: "Approves discarding diverged data at the standby site: all values of status.virtualMachines[].divergence.ids in the ProtectionGroup."
+                    description: "Approves discarding diverged data: all values of status.virtualMachines[].divergence.ids in the ProtectionGroup."
                     type: array
                     items:
                       type: string

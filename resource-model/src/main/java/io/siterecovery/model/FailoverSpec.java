@@ -171,7 +171,7 @@ public record FailoverSpec(
   public record Reprotect(
       @Schema(
               value =
-                  "Approves discarding diverged data at the standby site: all values of status.virtualMachines[].divergence.ids in the ProtectionGroup.",
+                  "Approves discarding diverged data: all values of status.virtualMachines[].divergence.ids in the ProtectionGroup.",
               maxItems = 2048,
               maxLength = 32)
           @Nullable List<String> discard) {}

@@ -88,8 +88,7 @@ export default function RepairDialog({ groups }: { groups: Group[] }) {
       {queries.some((query) => query.isPending) && <Loading />}
       {isLoaded && (
         <Content component="p">
-          {discards ? cause : 'No diverged data is reported.'} The data on{' '}
-          {distinct(groups.map((group) => group.activeSite))}, where the VMs run, is kept.
+          {discards ? cause : 'No diverged data is reported.'} Each VM keeps the data of the site where it last ran.
         </Content>
       )}
       {discards && (

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reprotect",
     description =
-        "Reconnect StandAlone DRBD replicas, for example after a split brain, or resync replicas that differ. Keeps the active site's data.",
+        "Reconnect StandAlone DRBD replicas, for example after a split brain, or resync replicas that differ. Keeps the data of the site where each VM last ran.",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:The replicas are connected and DRBD is resyncing them.",
@@ -59,7 +59,7 @@ public final class ReprotectCommand implements Callable<Integer> {
       description = "Name of the ProtectionGroup, or <namespace>/<name>.")
   private String name = "";
 
-  @Option(names = "--discard", description = "Discard the diverged data at the standby site.")
+  @Option(names = "--discard", description = "Discard the diverged data.")
   private boolean discard;
 
   @Option(
@@ -110,7 +110,7 @@ public final class ReprotectCommand implements Callable<Integer> {
       return withoutRepair(terminal, group);
     }
     Map<String, DivergedData> diverged = diverged(group);
-    if (!diverged.isEmpty() && !isApproved(terminal, group, active, diverged)) {
+    if (!diverged.isEmpty() && !isApproved(terminal, group, diverged)) {
       return Outcome.REFUSED.code();
     }
     List<String> ids =
@@ -177,16 +177,15 @@ public final class ReprotectCommand implements Callable<Integer> {
     return byVm;
   }
 
-  private boolean isApproved(
-      Terminal terminal, Group group, String active, Map<String, DivergedData> diverged) {
+  private boolean isApproved(Terminal terminal, Group group, Map<String, DivergedData> diverged) {
     GroupName id = group.groupName();
     boolean differ = group.replicasDiffer();
     terminal.warning(
         differ
             ? "Replicas of %s differ from the disks that the VMs use. If those are corrupt, these are the only good copies"
                 .formatted(id)
-            : "Split brain in %s: these VMs have data that %s, the active site, does not have"
-                .formatted(id, active));
+            : "Split brain in %s: the replicas of these VMs have diverged. Each VM keeps the data of the site where it last ran"
+                .formatted(id));
     diverged.forEach((vm, data) ->
         terminal.println("  " + vm + ": " + (differ ? amount(data) : described(data))));
     terminal.println(

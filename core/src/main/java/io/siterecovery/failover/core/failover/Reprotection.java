@@ -25,6 +25,7 @@ import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -51,7 +52,12 @@ public final class Reprotection {
     this.at = known.observed();
     this.active = active;
     this.now = now;
-    this.repair = new SplitBrainRepair(at.replication(), active, now);
+    this.repair =
+        new SplitBrainRepair(
+            at.replication(),
+            active,
+            at.ownership().map(o -> o.notRecoveredAt(active)).orElse(Set.of()),
+            now);
     this.differences = new StuckReplicas(at.replication(), now).differences(active);
   }
 

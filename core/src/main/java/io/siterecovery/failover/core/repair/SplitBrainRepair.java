@@ -19,13 +19,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds the replicas that DRBD has left disconnected, and the commands that reconnect them while
- * keeping the data of the active site.
+ * keeping the data of the site where each VM last ran. That is the active site, unless a failover
+ * has not recovered the VM there. The active site's replica is then the stale one: it may have been
+ * promoted for a start that never came, or hold the losing side of an earlier split brain.
  *
  * <p>After a split brain, one of the two nodes is always StandAlone, and the other may still be
  * Connecting. StandAlone alone proves nothing: mismatched options and administrators cause it too,
@@ -34,14 +38,24 @@ import java.util.stream.Stream;
 public final class SplitBrainRepair {
 
   private final ClusterId active;
+  private final Predicate<String> lastRanAtStandby;
   private final List<Divergence> diverged = new ArrayList<>();
   private final List<NodeReport> undecided = new ArrayList<>();
   private final List<DrbdCommand> connects = new ArrayList<>();
   private final List<DrbdCommand> connectsToLosers = new ArrayList<>();
   private final List<DrbdCommand> connectsToArmedLosers = new ArrayList<>();
 
-  public SplitBrainRepair(Replication replication, ClusterId active, Instant now) {
+  /**
+   * @param notRecovered the VMs that are kept from starting at the active site
+   */
+  public SplitBrainRepair(
+      Replication replication, ClusterId active, Set<String> notRecovered, Instant now) {
     this.active = active;
+    this.lastRanAtStandby =
+        resource -> {
+          Set<String> vms = replication.vmsOf(resource);
+          return !vms.isEmpty() && notRecovered.containsAll(vms);
+        };
     if (replication.reports().stream().noneMatch(SplitBrainRepair::isStandAlone)) {
       return;
     }
@@ -86,9 +100,7 @@ public final class SplitBrainRepair {
    * for it without a limit, and also discard what a failover to its site has written since.
    */
   public List<String> endOfDiscards() {
-    return Stream.concat(diverged.stream().map(Divergence::loser), undecided.stream())
-        .map(DrbdCommand::endDiscard)
-        .toList();
+    return losers().stream().map(DrbdCommand::endDiscard).toList();
   }
 
   /**
@@ -105,7 +117,17 @@ public final class SplitBrainRepair {
   }
 
   private DrbdCommand discard(Divergence divergence) {
-    return divergence.discard(!divergence.loser().cluster().equals(active));
+    return divergence.discard(!isAtKeptSite(divergence.loser()));
+  }
+
+  /** Whether the replica is at the site where its VM last ran. */
+  public boolean isAtKeptSite(NodeReport replica) {
+    return replica.cluster().equals(active) != lastRanAtStandby.test(replica.state().resource());
+  }
+
+  /** The replicas that the repair overwrites, or might if a user finds a split brain. */
+  public List<NodeReport> losers() {
+    return Stream.concat(diverged.stream().map(Divergence::loser), undecided.stream()).toList();
   }
 
   private void examine(List<NodeReport> replicas) {
@@ -158,13 +180,12 @@ public final class SplitBrainRepair {
   }
 
   /**
-   * The nodes whose data stays: those that the VM writes to now, or those of the active site while
-   * no VM uses the resource. A node that is connected to one of them has the same data, wherever it
+   * The nodes whose data stays: those that the VM writes to now, or those of its last site while no
+   * VM uses the resource. A node that is connected to one of them has the same data, wherever it
    * is.
    */
   private List<NodeReport> kept(List<NodeReport> replicas) {
-    List<NodeReport> there =
-        replicas.stream().filter(replica -> replica.cluster().equals(active)).toList();
+    List<NodeReport> there = replicas.stream().filter(this::isAtKeptSite).toList();
     List<NodeReport> inUse =
         there.stream().filter(replica -> replica.state().role().is(PRIMARY)).toList();
     List<NodeReport> latest = inUse.isEmpty() ? whileIdle(there) : inUse;
@@ -176,8 +197,8 @@ public final class SplitBrainRepair {
 
   /**
    * If the site's own replicas have diverged, nothing shows which one a VM used last. The one that
-   * has written most stays, because that discards least. No agent discards data at the active site,
-   * so an administrator has the last word.
+   * has written most stays, because that discards least. No agent discards data at that site, so an
+   * administrator has the last word.
    */
   private static List<NodeReport> whileIdle(List<NodeReport> there) {
     return there.stream()

@@ -27,6 +27,7 @@ import io.siterecovery.failover.core.failover.ObservedGroup.Health;
 import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.repair.Divergence;
 import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.repair.SplitBrainRepair;
 import io.siterecovery.failover.core.repair.StuckReplicas;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -62,7 +64,8 @@ class ReprotectionTest {
     winner.role = Role.PRIMARY;
     approved =
         List.of(
-            new SplitBrainRepair(replication(loser.report(), winner.report()), TARGET, NOW)
+            new SplitBrainRepair(
+                    replication(loser.report(), winner.report()), TARGET, Set.of(), NOW)
                 .diverged()
                 .getFirst()
                 .id());
@@ -189,6 +192,23 @@ class ReprotectionTest {
     node.disk = DiskState.DISKLESS;
     diskless.add(node);
     return node;
+  }
+
+  @Test
+  void the_newest_data_of_a_vm_that_was_not_recovered_is_never_discarded() {
+    ownership = ownership.withMoreNotRecovered(Set.of("vm"));
+    winner.role = Role.SECONDARY;
+    assertRefused(PENDING, "ApprovalNeeded");
+
+    approved =
+        new SplitBrainRepair(replication(loser.report(), winner.report()), SOURCE, Set.of(), NOW)
+            .diverged().stream().map(Divergence::id).toList();
+    assertThat(commands())
+        .singleElement()
+        .satisfies(discard -> {
+          assertThat(discard.action()).contains(DrbdAction.DISCARD_DIVERGED_DATA);
+          assertThat(discard.replica().node()).isEqualTo("n2");
+        });
   }
 
   @Test

@@ -29,6 +29,7 @@ import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Node n1 of cluster1 and n2 of cluster2 have lost each other. */
@@ -45,6 +46,14 @@ class SplitBrainRepairTest {
   void the_holders_data_stay() {
     assertThat(commands(TARGET)).containsExactly(N1_YIELDS, "on n2: drbdadm connect pvc-1:n1");
     assertThat(commands(SOURCE))
+        .containsExactly(N1_YIELDS.replace("n1", "n2"), "on n1: drbdadm connect pvc-1:n2");
+  }
+
+  @Test
+  void a_vm_that_was_not_recovered_keeps_the_data_of_the_site_where_it_last_ran() {
+    SplitBrainRepair repair =
+        new SplitBrainRepair(replication(source(), target()), TARGET, Set.of("vm"), NOW);
+    assertThat(DrbdCommands.texts(repair.commands()))
         .containsExactly(N1_YIELDS.replace("n1", "n2"), "on n1: drbdadm connect pvc-1:n2");
   }
 
@@ -158,7 +167,8 @@ class SplitBrainRepairTest {
   }
 
   private static List<String> commands(Replication replication, ClusterId activeSite) {
-    return DrbdCommands.texts(new SplitBrainRepair(replication, activeSite, NOW).commands());
+    return DrbdCommands.texts(
+        new SplitBrainRepair(replication, activeSite, Set.of(), NOW).commands());
   }
 
   private NodeReport source() {

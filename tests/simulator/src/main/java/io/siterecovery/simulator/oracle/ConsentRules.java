@@ -91,10 +91,29 @@ final class ConsentRules {
                       ? ""
                       : "its VM was not told to stop";
               case DISCARD_DIVERGED_DATA ->
-                  truth.heldAt(group, replica.site()) ? "it is at the active site" : "";
+                  mustBeKept(group, request.resource(), replica.site())
+                      ? "its VM has last run at this site"
+                      : "";
               case DEMOTE, RECONNECT, CONNECT, VERIFY, RESYNC -> "";
             })
         .orElse("");
+  }
+
+  /** The active site's data stays, unless the VM is kept off there and has run elsewhere since. */
+  private boolean mustBeKept(Group group, String resource, String site) {
+    String other = site.equals(World.EAST) ? World.WEST : World.EAST;
+    String active = truth.heldAt(group, site) ? site : other;
+    String standby = active.equals(site) ? other : site;
+    boolean isAtStandby =
+        group.machines().stream()
+            .filter(vm -> vm.claims().stream().map(vm::resource).anyMatch(resource::startsWith))
+            .filter(vm ->
+                truth.isLeftBehind(group, vm)
+                    || (!truth.hasJoined(group, vm)
+                        && truth.listed(active, vm.namespace(), vm.name())))
+            .anyMatch(
+                vm -> world.kubeVirt(standby).lastRun(vm) > world.kubeVirt(active).lastRun(vm));
+    return isAtStandby ? site.equals(standby) : truth.heldAt(group, site);
   }
 
   /** StartsOnNewestReplica checks that the right one was chosen. */

@@ -30,7 +30,12 @@ public final class DivergedVms {
     this.repair =
         observed
             .activeSite()
-            .map(active -> new SplitBrainRepair(observed.replication(), active, observed.now()))
+            .map(active ->
+                new SplitBrainRepair(
+                    observed.replication(),
+                    active,
+                    observed.notRecoveredAt(active),
+                    observed.now()))
             .filter(found -> !found.commands().isEmpty())
             .filter(_ -> observed.frozenBy().isEmpty());
     this.differences =

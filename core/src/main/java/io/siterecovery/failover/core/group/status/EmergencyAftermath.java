@@ -13,7 +13,6 @@ import io.siterecovery.failover.core.group.power.DrbdRepairs;
 import io.siterecovery.failover.core.messages.Commands;
 import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.core.repair.BlockDifference;
-import io.siterecovery.failover.core.repair.Divergence;
 import io.siterecovery.failover.core.repair.DrbdCommand;
 import io.siterecovery.failover.core.repair.DrbdCommands;
 import io.siterecovery.failover.core.repair.RefusedLinks;
@@ -131,7 +130,6 @@ final class EmergencyAftermath {
   }
 
   private String standAlone(SplitBrainRepair repair) {
-    ClusterId active = observed.activeSite().orElseThrow();
     String reprotect =
         repair.diverged().isEmpty()
             ? Commands.reprotect(observed.group())
@@ -146,25 +144,38 @@ final class EmergencyAftermath {
             Stream.concat(releases, repair.commands().stream()).toList(),
             repair.endOfDiscards());
     if (repair.isUndecided()) {
-      return "replicas are StandAlone, and the node agents report no cause. Check the kernel log (dmesg). Only if it shows a split brain and you want to keep the data on %s, run %s"
-          .formatted(active, step);
+      return "replicas are StandAlone, and the node agents report no cause. Check the kernel log (dmesg). Only if it shows a split brain and you want to keep the data %s, run %s"
+          .formatted(keptSites(repair), step);
     }
-    List<String> ownLosers =
-        repair.diverged().stream()
-            .map(Divergence::loser)
-            .filter(loser -> loser.cluster().equals(active))
-            .map(NodeReport::node)
-            .distinct()
-            .toList();
+    List<NodeReport> ownLosers = repair.losers().stream().filter(repair::isAtKeptSite).toList();
     if (!ownLosers.isEmpty()) {
       return "split brain: nodes of %s were written to while disconnected from each other, so DRBD refuses to reconnect them. To keep the replica that is in use, or else the one that has written most, and discard what was written on %s, run %s"
-          .formatted(active, UserText.names(ownLosers, node -> node), step);
+          .formatted(
+              ownLosers.getFirst().cluster(),
+              UserText.names(
+                  ownLosers.stream().map(NodeReport::node).distinct().toList(), node -> node),
+              step);
     }
     return repair.diverged().isEmpty()
         ? "replicas are StandAlone, but not because of a split brain. Find the cause, such as mismatched options, in the kernel log (dmesg), fix it, and run "
             + step
-        : "split brain: both sites were written to while disconnected, so DRBD refuses to reconnect the replicas. To keep the data on %s and discard the diverged data, run %s"
-            .formatted(active, step);
+        : "split brain: both sites were written to while disconnected, so DRBD refuses to reconnect the replicas. To keep the data %s and discard the diverged data, run %s"
+            .formatted(keptSites(repair), step);
+  }
+
+  private String keptSites(SplitBrainRepair repair) {
+    ClusterId active = observed.activeSite().orElseThrow();
+    List<String> notRecovered =
+        repair.losers().stream()
+            .filter(loser -> loser.cluster().equals(active) != repair.isAtKeptSite(loser))
+            .flatMap(loser -> observed.replication().vmsOf(loser.state().resource()).stream())
+            .distinct()
+            .sorted()
+            .toList();
+    return notRecovered.isEmpty()
+        ? "on " + active
+        : "of the site where each VM last ran (%s for %s)"
+            .formatted(observed.otherThan(active), UserText.names(notRecovered, vm -> vm));
   }
 
   /** The user can save these writes only before the lost site connects again. */
