@@ -112,6 +112,13 @@ final class AfterTransfer {
       return Decision.of(completed());
     }
 
+    boolean isEmpty = observed.target().reachable() && observed.target().vms().isEmpty();
+    Set<String> left =
+        NotRecovered.names(NotRecovered.withOthers(accepted, observed).notRecovered());
+    if (isEmpty && !left.isEmpty()) {
+      // Waiting would only keep the lock from the Failover that can recover them.
+      return failed(new FailureCause.NothingRecovered(accepted.target(), left));
+    }
     if (observed.target().beginsNextBootStep(s.waiting())) {
       return Decision.of(
           new StartingVms(
@@ -120,6 +127,7 @@ final class AfterTransfer {
     // Kubernetes restarts the VMs of a dead node only once it is out of service.
     Set<String> dead = observed.target().vmsOn(NodeVerdict.DEAD::equals).keySet();
     if (observed.isPast(s.deadline())
+        || isEmpty
         || observed.target().lost()
         || (!dead.isEmpty() && observed.target().waitsOnlyFor(dead))) {
       return failed(

@@ -71,13 +71,15 @@ public final class BlockingReason {
   public static String of(Active state, Observation observed, String deployment) {
     return switch (state) {
       case StoppingVms s ->
-          namesOfVmsNot(Power.DOWN, observed.source())
-              + VmMessages.hint(
-                  PendingCommands.frozenSource(s.accepted(), StepScope.of(s, observed)));
+          joined(
+              namesOfVmsNot(Power.DOWN, observed.source()),
+              VmMessages.hint(
+                  PendingCommands.frozenSource(s.accepted(), StepScope.of(s, observed))));
       case StartingVms s ->
-          namesOfVmsNot(Power.UP, observed.target())
-              + manualAction(PendingCommands.toStart(s, observed))
-              + VmMessages.hint(AfterTransfer.obstacles(s.accepted(), observed));
+          joined(
+              namesOfVmsNot(Power.UP, observed.target()),
+              manualAction(PendingCommands.toStart(s, observed))
+                  + VmMessages.hint(AfterTransfer.obstacles(s.accepted(), observed)));
       case RollingBack _ -> namesOfVmsNot(Power.UP, observed.source());
       case Proving s when s.held() -> "";
       case Proving s -> late(s, FailoverPolicy.atDeadline(s, observed, deployment));
@@ -114,6 +116,11 @@ public final class BlockingReason {
     return FailoverPolicy.atDeadline(s, observed, deployment) instanceof RollingBack undone
         ? "waiting: " + soFar(undone.why())
         : "";
+  }
+
+  /** Each of the clauses begins with a semicolon. */
+  private static String joined(String vms, String clauses) {
+    return vms.isEmpty() ? clauses.replaceFirst("^; ", "") : vms + clauses;
   }
 
   private static String soFar(Refusal refusal) {

@@ -39,7 +39,6 @@ public record NotRecovered(String vm, String why) {
                 observed.target().unjoined().stream()
                     .map(vm -> new NotRecovered(vm.name(), VmMessages.unjoined(vm, target))),
                 observed.target().notRecovered().stream()
-                    .filter(vm -> !accepted.recalled().contains(vm))
                     .map(vm -> new NotRecovered(vm, VmMessages.listedAgain(target))))
             .toList());
   }

@@ -406,6 +406,10 @@ final class VerificationSteps {
       return rollback.begin(
           new FailureCause.SourceLost(accepted.group(), accepted.source(), accepted.target()));
     }
+    if (!accepted.isEmergency() && !hasVmsToTransfer()) {
+      // No evidence is missing then, but VMs that have not joined may still run at the source.
+      return rollback.begin(new FailureCause.NoMembers(accepted.group()));
+    }
     // Verify again: an instance that was interrupted may have stored this state long ago.
     // Some problems can be overridden with force only after the wait for DRBD. If overrides are
     // stored, count that wait as over, or the same problems would be gaps again.
@@ -444,6 +448,13 @@ final class VerificationSteps {
     return plain && isGranted(ownership);
   }
 
+  /** A VM that the previous failover left at the target counts, although it needs no evidence. */
+  private boolean hasVmsToTransfer() {
+    return !observed.members().isEmpty()
+        || !NotRecovered.names(accepted.notRecovered())
+            .containsAll(observed.source().notRecovered());
+  }
+
   private Ownership granted(Ownership closed) {
     Set<String> left = NotRecovered.names(accepted.notRecovered());
     if (!accepted.isRecall()) {
@@ -469,10 +480,14 @@ final class VerificationSteps {
         && recoveredVms().stream().noneMatch(ownership.notRecovered()::contains);
   }
 
-  /** The VMs that a recall recovers, which follow the rest of their group to the target. */
+  /**
+   * The VMs that a recall recovers, which follow the rest of their group to the target. One that
+   * the group no longer lists was not verified.
+   */
   private Set<String> recoveredVms() {
     Set<String> followers = new HashSet<>(accepted.recalled());
     followers.removeAll(NotRecovered.names(accepted.notRecovered()));
+    followers.retainAll(observed.members());
     return followers;
   }
 

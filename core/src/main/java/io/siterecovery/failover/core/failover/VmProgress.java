@@ -59,10 +59,14 @@ public final class VmProgress {
         next instanceof RollingBack ? List.of() : leftBehind(was, next, observed);
     Indexed<MemberProgress> stored =
         Indexed.by(MemberProgress::name, before == null ? List.of() : before);
+    // A recall that fails before its transfer reports its VMs at the source.
+    Indexed<Vm> shown = Indexed.by(Vm::name, side.vms());
     return Stream.concat(
             side.vms().stream()
                 .map(vm -> of(vm, side.reachable(), goal.get(), seconds, stored.with(vm.name()))),
-            left.stream().map(l -> leftBehind(l, was.accepted().target())))
+            left.stream()
+                .filter(l -> shown.with(l.vm()).isEmpty())
+                .map(l -> leftBehind(l, was.accepted().target())))
         .toList();
   }
 

@@ -98,6 +98,18 @@ public final class FailureMessages {
                   c.group())
               .details(c.issues().isEmpty() ? c.commands() : ReplicaMessages.of(c.issues()));
 
+      case FailureCause.NoMembers c ->
+          Message.of(Reason.NO_MEMBERS, "%s has no members left that could fail over", c.group())
+              .next(FIND_VMS);
+      case FailureCause.NothingRecovered c ->
+          Message.of(
+                  Reason.TARGET_DID_NOT_START,
+                  "%s is the active site, but no VM was recovered there: %s",
+                  c.target(),
+                  UserText.names(List.copyOf(new TreeSet<>(c.vms())), vm -> vm))
+              .next(
+                  "status.virtualMachines has the reason for each. Once it is gone, fail over to %s again",
+                  c.target());
       case FailureCause.TargetDidNotStart c when c.vms().reachable() && c.vms().vms().isEmpty() ->
           Message.of(
                   Reason.TARGET_DID_NOT_START,

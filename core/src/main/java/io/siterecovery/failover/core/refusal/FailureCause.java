@@ -50,6 +50,12 @@ public sealed interface FailureCause extends Cause {
       ClusterId target, PendingVms vms, Optional<BlockingTaints> taints, StartObstacles obstacles)
       implements FailureCause {}
 
+  /** Every VM has left the group while it was failing over, or has not joined it. */
+  record NoMembers(GroupId group) implements FailureCause {}
+
+  /** The group lists VMs, but none of them may start at the site that now owns it. */
+  record NothingRecovered(ClusterId target, Set<String> vms) implements FailureCause {}
+
   record OtherDisk(ClusterId target, List<ReplicaIssue> issues) implements FailureCause {}
 
   /**

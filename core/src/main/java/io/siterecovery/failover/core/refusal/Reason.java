@@ -34,6 +34,7 @@ public enum Reason {
   NEVER_SAFE("NeverSafe"),
   SNAPSHOT_REFUSED("SnapshotRefused"),
   NO_FIT_NODE("NoFitNode"),
+  NO_MEMBERS("NoMembers"),
   INSUFFICIENT_CAPACITY("InsufficientCapacity"),
   NOT_ACTIVE_SITE("NotActiveSite"),
   NOT_ANSWERING("NotAnswering"),

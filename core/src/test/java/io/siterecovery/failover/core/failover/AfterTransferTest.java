@@ -29,6 +29,7 @@ import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.core.taint.AffectedGroups;
@@ -141,8 +142,22 @@ class AfterTransferTest extends FailoverScene {
   void a_group_that_has_lost_its_last_vm_fails_with_that_cause() {
     world.ownership = GRANTED;
     world.target = new Side(true, List.of());
-    Failed failed = (Failed) decide(new StartingVms(accepted(), PAST)).next();
+    Failed failed = (Failed) decide(new StartingVms(accepted(), LATER)).next();
     assertThat(Message.of(failed.why().cause()).summary()).endsWith("the group has no VMs there");
+
+    world.target =
+        new Side(
+            true,
+            List.of(),
+            DesiredPower.RUNNING,
+            false,
+            Set.of(),
+            List.of(),
+            List.of(),
+            List.of("again"));
+    failed = (Failed) decide(new StartingVms(accepted(), LATER)).next();
+    assertThat(Message.of(failed.why().cause()).summary())
+        .endsWith("no VM was recovered there: again");
   }
 
   @Test

@@ -81,6 +81,29 @@ class NotRecoveredTest extends FailoverScene {
   }
 
   @Test
+  void a_planned_failover_transfers_no_group_that_has_lost_its_last_member() {
+    Granting granting = new Granting(accepted(), CLOSED_AT, Rule.P, LATER);
+    world.source = new Side(true, List.of());
+    world.target = world.source;
+    assertThat(decide(granting).next())
+        .isInstanceOfSatisfying(
+            FailoverState.RollingBack.class,
+            undo -> assertThat(undo.why().reason()).isEqualTo("NoMembers"));
+
+    world.source =
+        new Side(
+            true,
+            List.of(),
+            DesiredPower.RUNNING,
+            false,
+            Set.of(),
+            List.of(),
+            List.of(),
+            List.of("returning"));
+    assertThat(decide(granting).effects()).singleElement().isInstanceOf(WriteOwnership.class);
+  }
+
+  @Test
   void an_emergency_leaves_an_unproven_vm_behind_and_starts_the_others() {
     world.source = new Side(true, List.of(vm("vm", Power.DOWN, ""), vm("b", Power.DOWN, "")));
     world.replication =
@@ -270,6 +293,10 @@ class NotRecoveredTest extends FailoverScene {
     world.ownership = granted;
     assertThat(decide(granting).next()).isInstanceOf(StartingVms.class);
     world.ownership = closed;
+    Side listed = world.source;
+    world.source = new Side(true, List.of(vm("b", Power.DOWN, "")));
+    assertThat(decide(granting).effects()).as("a VM that is not listed stays behind").isEmpty();
+    world.source = listed;
     world.replication =
         replication(with(sourceReport(), s -> role(s, Role.PRIMARY)), targetReport());
     assertThat(decide(new Proving(accepted, CLOSED_AT, PAST)).next())
