@@ -137,6 +137,12 @@ final class DiskRules {
             .anyMatch(disk -> disk.name().equals(volume));
   }
 
+  /** The copies of a paused group are not updated, and a failover to stale ones is refused. */
+  private boolean isPaused(Group group) {
+    return truth.definitions(group).stream()
+        .anyMatch(object -> object.at("spec", "paused").asBoolean());
+  }
+
   private boolean isKeptReady(Group group, Machine machine) {
     return !truth.hasNoValidSpec(group)
         && truth.isMember(group, machine)
@@ -214,6 +220,7 @@ final class DiskRules {
           world
               .volume(site, machine, claim)
               .filter(volume -> !volume.equals(disk) && isKeptReady(group, machine))
+              .filter(_ -> truth.heldAt(group, site) || !isPaused(group))
               .ifPresent(volume ->
                   found.unless(
                       truth
