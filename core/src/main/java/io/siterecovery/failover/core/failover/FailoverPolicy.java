@@ -176,7 +176,9 @@ public final class FailoverPolicy {
     boolean lockedByUs = ownership.isLockedBy(accepted.uid());
     if (lockedByUs
         && observed.hold() == Observation.Hold.PREEMPTED
-        && (state instanceof StartingVms || !ownership.owner().isAt(accepted.target()))) {
+        && (state instanceof StartingVms
+            || state instanceof AwaitingOperator
+            || !ownership.owner().isAt(accepted.target()))) {
       // A rollback would keep the lock until the VMs run. LockRelease returns the group at
       // once.
       return fail(new FailureCause.Preempted(accepted.group()));

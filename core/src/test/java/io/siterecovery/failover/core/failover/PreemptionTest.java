@@ -9,9 +9,12 @@ import static io.siterecovery.failover.core.Fixtures.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.siterecovery.failover.core.SampleReplica;
+import io.siterecovery.failover.core.failover.FailoverState.AwaitingOperator;
 import io.siterecovery.failover.core.failover.FailoverState.Completed;
 import io.siterecovery.failover.core.failover.FailoverState.StartingVms;
 import io.siterecovery.model.FailoverSpecBuilder;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The source was lost just after a planned transfer, and took the target's quorum with it. */
@@ -51,6 +54,20 @@ class PreemptionTest extends PreflightScene {
     holder = request();
     state = new StartingVms(ConfirmedEmergencyTest.confirmed(), NOW);
 
+    assertThat(yields()).isFalse();
+  }
+
+  @Test
+  void a_failover_that_waits_for_an_administrator_yields_to_a_confirmation() {
+    survivor.quorum = true;
+    state = new AwaitingOperator(accepted(), Map.of(), List.of("drbdadm primary --force"), NOW);
+    assertThat(yields()).isTrue();
+    force = false;
+    assertThat(yields()).isFalse();
+
+    force = true;
+    state =
+        new AwaitingOperator(ConfirmedEmergencyTest.confirmed(), Map.of(), List.of("command"), NOW);
     assertThat(yields()).isFalse();
   }
 
