@@ -113,11 +113,11 @@ final class AfterTransfer {
     }
 
     boolean isEmpty = observed.target().reachable() && observed.target().vms().isEmpty();
-    Set<String> left =
-        NotRecovered.names(NotRecovered.withOthers(accepted, observed).notRecovered());
+    List<NotRecovered> left = NotRecovered.withOthers(accepted, observed.target()).notRecovered();
     if (isEmpty && !left.isEmpty()) {
       // Waiting would only keep the lock from the Failover that can recover them.
-      return failed(new FailureCause.NothingRecovered(accepted.target(), left));
+      return failed(
+          new FailureCause.NothingRecovered(accepted.target(), NotRecovered.reasons(left)));
     }
     if (observed.target().beginsNextBootStep(s.waiting())) {
       return Decision.of(
@@ -164,7 +164,7 @@ final class AfterTransfer {
     List<ProofGap> mismatches =
         accepted.isRetry() ? List.of() : MismatchedVolumes.of(observed.replication());
     return mismatches.isEmpty()
-        ? new Completed(NotRecovered.withOthers(accepted, observed), unjoined())
+        ? new Completed(NotRecovered.withOthers(accepted, observed.target()), unjoined())
         : new Failed(new FailureCause.OtherDisk(accepted.target(), ProofGap.issues(mismatches)));
   }
 

@@ -32,14 +32,14 @@ public record NotRecovered(String vm, String why) {
    * Adds the VMs that the group lists or selects, and that have taken no part in the failover. A
    * member that was not listed at the transfer was not verified, and may be listed again since.
    */
-  static AcceptedFailover withOthers(AcceptedFailover accepted, Observation observed) {
-    ClusterId target = accepted.target();
+  static AcceptedFailover withOthers(AcceptedFailover accepted, Observation.Side target) {
+    ClusterId site = accepted.target();
     return accepted.withMoreNotRecovered(
         Stream.concat(
-                observed.target().unjoined().stream()
-                    .map(vm -> new NotRecovered(vm.name(), VmMessages.unjoined(vm, target))),
-                observed.target().notRecovered().stream()
-                    .map(vm -> new NotRecovered(vm, VmMessages.listedAgain(target))))
+                target.unjoined().stream()
+                    .map(vm -> new NotRecovered(vm.name(), VmMessages.unjoined(vm, site))),
+                target.notRecovered().stream()
+                    .map(vm -> new NotRecovered(vm, VmMessages.listedAgain(site))))
             .toList());
   }
 
@@ -47,15 +47,17 @@ public record NotRecovered(String vm, String why) {
     return all.stream().map(NotRecovered::vm).collect(Collectors.toCollection(TreeSet::new));
   }
 
+  static List<String> reasons(List<NotRecovered> all) {
+    return all.stream().map(l -> l.vm() + ": " + l.why().split("\n", 2)[0]).toList();
+  }
+
   /**
    * Lists the VMs and their reasons in one line, followed by the next steps, which they often
    * share. Long lists are truncated.
    */
   public static String describe(List<NotRecovered> all) {
-    String reasons =
-        Message.list(all.stream().map(l -> l.vm() + ": " + l.why().split("\n", 2)[0]).toList());
     return Stream.concat(
-            Stream.of(reasons),
+            Stream.of(Message.list(reasons(all))),
             all.stream()
                 .flatMap(l -> l.why().lines().skip(1))
                 .filter(line -> !line.startsWith("Seen: "))

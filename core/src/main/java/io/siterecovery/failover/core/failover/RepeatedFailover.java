@@ -13,6 +13,7 @@ import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Preflight.Observed;
 import io.siterecovery.failover.core.failover.Preflight.Subject;
 import io.siterecovery.failover.core.ownership.ClusterId;
+import io.siterecovery.failover.core.refusal.FailureCause;
 import io.siterecovery.failover.core.refusal.ReadinessCause;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,9 +83,18 @@ final class RepeatedFailover {
       behind.forEach(vm -> out.add(new NotRecovered(vm, why.refusal().message())));
     }
     Side side = at.sides().get(target);
-    if (side == null || side.without(NotRecovered.names(out)).allRunning()) {
+    boolean isEmpty = side != null && side.without(NotRecovered.names(out)).vms().isEmpty();
+    if (side == null || isEmpty || side.without(NotRecovered.names(out)).allRunning()) {
       if (result.isPresent() && result.get() instanceof PartialFailover.Blocked(var why)) {
         return waitOrRefuse(pending, observed, why);
+      }
+      if (side != null && isEmpty) {
+        List<NotRecovered> left =
+            NotRecovered.withOthers(accepted(here).withNotRecovered(out), side).notRecovered();
+        return waitOrFail(
+            pending,
+            observed,
+            new FailureCause.NothingRecovered(target, NotRecovered.reasons(left)));
       }
       // A listed VM at the other site needs an outcome, although nothing can be done for it.
       if (side == null || side.unjoined().isEmpty()) {

@@ -77,7 +77,7 @@ public final class VmProgress {
       case Active active -> active.accepted().notRecovered();
       case Completed(var last, _) -> last.notRecovered();
       case Failed(_, var rolledBack) when !rolledBack ->
-          NotRecovered.withOthers(accepted, observed).notRecovered();
+          NotRecovered.withOthers(accepted, observed.target()).notRecovered();
       case Pending _, DryRunPassed _, Failed _ -> accepted.notRecovered();
     };
   }

@@ -104,12 +104,10 @@ public final class FailureMessages {
       case FailureCause.NothingRecovered c ->
           Message.of(
                   Reason.TARGET_DID_NOT_START,
-                  "%s is the active site, but no VM was recovered there: %s",
-                  c.target(),
-                  UserText.names(List.copyOf(new TreeSet<>(c.vms())), vm -> vm))
-              .next(
-                  "status.virtualMachines has the reason for each. Once it is gone, fail over to %s again",
-                  c.target());
+                  "%s is the active site, but no VM can start there",
+                  c.target())
+              .next("fix these causes, and fail over to %s again", c.target())
+              .details(c.reasons());
       case FailureCause.TargetDidNotStart c when c.vms().reachable() && c.vms().vms().isEmpty() ->
           Message.of(
                   Reason.TARGET_DID_NOT_START,

@@ -54,7 +54,7 @@ public sealed interface FailureCause extends Cause {
   record NoMembers(GroupId group) implements FailureCause {}
 
   /** The group lists VMs, but none of them may start at the site that now owns it. */
-  record NothingRecovered(ClusterId target, Set<String> vms) implements FailureCause {}
+  record NothingRecovered(ClusterId target, List<String> reasons) implements FailureCause {}
 
   record OtherDisk(ClusterId target, List<ReplicaIssue> issues) implements FailureCause {}
 

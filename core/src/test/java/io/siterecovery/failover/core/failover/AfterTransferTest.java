@@ -156,8 +156,8 @@ class AfterTransferTest extends FailoverScene {
             List.of(),
             List.of("again"));
     failed = (Failed) decide(new StartingVms(accepted(), LATER)).next();
-    assertThat(Message.of(failed.why().cause()).summary())
-        .endsWith("no VM was recovered there: again");
+    assertThat(failed.why().message())
+        .contains("no VM can start there", "again: the group did not list it");
   }
 
   @Test

@@ -248,6 +248,13 @@ class PreflightTest extends PreflightScene {
   }
 
   @Test
+  void a_retry_that_could_start_no_vm_is_refused() {
+    wanted = SOURCE;
+    source = new Side(true, List.of());
+    assertWaitsThenRefused("TargetDidNotStart");
+  }
+
+  @Test
   void a_listed_vm_at_the_other_site_gets_an_outcome_although_all_members_are_there() {
     wanted = SOURCE;
     UnprotectedVm late = new UnprotectedVm("late", UnprotectedVm.NO_GROUP, "it runs elsewhere");
