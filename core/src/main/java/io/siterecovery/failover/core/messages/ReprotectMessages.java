@@ -12,7 +12,7 @@ final class ReprotectMessages {
       case ReprotectCause.NotActiveSite c ->
           Message.of(
                   Reason.NOT_ACTIVE_SITE,
-                  "%s is not the active site of %s, and reprotect keeps only the data of the active site",
+                  "%s is not the active site of %s, and a repair cannot choose another site's data",
                   c.site(),
                   c.group())
               .next("set targetCluster to the group's status.activeCluster");
