@@ -148,7 +148,8 @@ public record GroupFit(GroupObservation observed) {
 
   /** A failover does not verify the VMs that the previous one did not bring to its source. */
   private List<Obstacle> inUse(ClusterId source, Map<String, String> pods) {
-    Indexed<String> users = Indexed.by(pods::get, pods.keySet().stream().sorted().toList());
+    Indexed<Map.Entry<String, String>> users =
+        Indexed.by(Map.Entry::getValue, List.copyOf(new TreeMap<>(pods).entrySet()));
     return observed.site(source).stream()
         .flatMap(site -> site.members().stream())
         .flatMap(vm ->
@@ -160,7 +161,8 @@ public record GroupFit(GroupObservation observed) {
                         observed.group().namespace(),
                         vm.name(),
                         Obstacle.Cause.POD_AT_SOURCE,
-                        "pod %s uses PVC %s on %s".formatted(pod, pods.get(pod), source))))
+                        "pod %s uses PVC %s on %s"
+                            .formatted(pod.getKey(), pod.getValue(), source))))
         .toList();
   }
 
