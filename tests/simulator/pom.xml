@@ -8,7 +8,8 @@
   <properties>
     <!-- The schedules take minutes, and the archive that other tests build meanwhile needs this module's jar. -->
     <schedules.phase>integration-test</schedules.phase>
-    <test.opens>--add-opens=java.base/java.lang=ALL-UNNAMED</test.opens>
+    <!-- A simulated thread must not log: Surefire's own thread locks the stream, and would wake it. -->
+    <test.opens>--add-opens=java.base/java.lang=ALL-UNNAMED -Dlogback.configurationFile=simulation-logback.xml</test.opens>
   </properties>
   <dependencies>
     <dependency><groupId>io.siterecovery</groupId><artifactId>cluster-watchers</artifactId></dependency>
