@@ -18,19 +18,19 @@ public final class NewCopies {
   /**
    * What has to happen before these PVCs may be created, as a clause that follows "until".
    *
-   * @param isFenced whether the site {@linkplain FencePolicies#enforces enforces} their entries
-   * @param claims empty for an object that no pod can name
+   * @param isFenced whether the site {@linkplain FencePolicies#enforces enforces} the fence
+   * @param entries the fence's entries for the PVCs; empty for an object that no pod can name
    */
   public static Future<Optional<String>> obstacle(
-      Future<Boolean> isFenced, KubernetesApi site, String namespace, Set<String> claims) {
+      Future<Boolean> isFenced, KubernetesApi site, String namespace, Set<String> entries) {
     return isFenced.compose(holds -> {
       if (!holds) {
         return Future.succeededFuture(Optional.of(site.name() + " enforces the fence"));
       }
-      if (claims.isEmpty()) {
+      if (entries.isEmpty()) {
         return Future.succeededFuture(Optional.empty());
       }
-      return RunningVms.podsOn(site, namespace, claims, _ -> true)
+      return RunningVms.podsOn(site, namespace, entries, _ -> true)
           .map(pods ->
               pods.keySet().stream()
                   .sorted()

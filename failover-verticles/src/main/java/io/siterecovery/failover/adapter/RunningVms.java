@@ -2,6 +2,7 @@ package io.siterecovery.failover.adapter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.siterecovery.failover.core.proof.SourceInspection;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesApi;
 import io.vertx.core.Future;
@@ -68,13 +69,14 @@ public final class RunningVms {
   }
 
   /**
-   * The pods that use one of these PVCs, or would once it exists, each with such a PVC. The DRBD
-   * Operator's holder pods do not count, because they never open a disk.
+   * The pods that a fence with these entries would have refused, each with the PVC that it uses, or
+   * would use once it exists.
    *
+   * @param entries {@link FenceEntries} of PVCs
    * @param which selects among the pods that have not finished
    */
   public static Future<Map<String, String>> podsOn(
-      KubernetesApi cluster, String namespace, Set<String> claims, Predicate<JsonNode> which) {
+      KubernetesApi cluster, String namespace, Set<String> entries, Predicate<JsonNode> which) {
     Map<String, String> used = new ConcurrentHashMap<>();
     return cluster
         .find(
@@ -83,10 +85,15 @@ public final class RunningVms {
             null,
             pod ->
                 !isFinal(pod)
-                    && !pod.at("/metadata/labels").has("drbd.io/resource")
                     && which.test(pod)
-                    && isOf(claimOf(pod, claims), pod, used))
+                    && isOf(claimOf(pod, claim -> isFenced(pod, claim, entries)), pod, used))
         .map(used);
+  }
+
+  private static boolean isFenced(JsonNode pod, String claim, Set<String> entries) {
+    boolean isHolder = pod.at("/metadata/labels").has("drbd.io/resource");
+    return entries.contains(FenceEntries.ofClaim(claim))
+        || (!isHolder && entries.contains(FenceEntries.ofBacking(claim)));
   }
 
   /** Whether a pod would stay after these VMs have stopped. */
@@ -101,7 +108,7 @@ public final class RunningVms {
     if (isLauncher(pod, vms)) {
       return vmOf(pod);
     }
-    String claim = claimOf(pod, claims.keySet());
+    String claim = claimOf(pod, claims::containsKey);
     return claim == null ? null : claims.get(claim);
   }
 
@@ -113,9 +120,9 @@ public final class RunningVms {
     return pod.at("/metadata/labels").path("kubevirt.io").asText();
   }
 
-  private static @Nullable String claimOf(JsonNode pod, Set<String> claims) {
+  private static @Nullable String claimOf(JsonNode pod, Predicate<String> which) {
     return pod.at("/spec/volumes").findValuesAsText("claimName").stream()
-        .filter(claims::contains)
+        .filter(which)
         .findFirst()
         .orElse(null);
   }

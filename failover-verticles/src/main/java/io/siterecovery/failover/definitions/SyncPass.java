@@ -29,6 +29,7 @@ import io.siterecovery.failover.core.ownership.Ownership;
 import io.siterecovery.failover.runtime.TenantRuntime;
 import io.siterecovery.failover.view.facts.TenantView;
 import io.siterecovery.model.ApiGroups;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.model.definition.DefinitionCopy;
 import io.siterecovery.platform.KubernetesApi;
@@ -319,7 +320,9 @@ final class SyncPass {
         fenced.computeIfAbsent(
             pair.vm(), _ -> FencePolicies.enforces(site, group.namespace(), entries));
     Set<String> claims =
-        kind.equals(ResourceKind.PERSISTENT_VOLUME) ? Set.of() : Set.of(pair.id().name());
+        kind.equals(ResourceKind.PERSISTENT_VOLUME)
+            ? Set.of()
+            : Set.of(FenceEntries.ofClaim(pair.id().name()));
     return NewCopies.obstacle(isFenced, site, group.namespace(), claims)
         .compose(obstacle -> {
           if (obstacle.isEmpty()) {

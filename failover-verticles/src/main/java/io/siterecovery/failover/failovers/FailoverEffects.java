@@ -12,6 +12,7 @@ import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.runtime.Ports;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.platform.KubernetesApi;
 import io.vertx.core.Future;
 import java.util.HashMap;
@@ -92,15 +93,15 @@ public final class FailoverEffects {
    */
   public Future<Map<String, String>> otherPods(GroupId group, Site site) {
     Set<String> vms = site.members().stream().map(Member::name).collect(Collectors.toSet());
-    Set<String> claims =
+    Set<String> entries =
         site.members().stream()
             .flatMap(member -> member.disks().stream())
-            .map(Disk::claim)
+            .map(disk -> FenceEntries.ofClaim(disk.claim()))
             .collect(Collectors.toSet());
     return RunningVms.podsOn(
             ports.cluster(site.cluster().name()),
             group.namespace(),
-            claims,
+            entries,
             pod -> RunningVms.outlasts(pod, vms))
         .otherwise(Map.of());
   }

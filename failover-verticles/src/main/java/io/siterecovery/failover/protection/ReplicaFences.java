@@ -39,10 +39,9 @@ record ReplicaFences(DeploymentServices services, ProtectionObserver observer) {
       write(request, missing);
     }
     KubernetesApi site = services.ports().cluster(there);
-    Set<String> claims = entries.stream().map(FenceEntries::name).collect(Collectors.toSet());
     return await(
             NewCopies.obstacle(
-                FencePolicies.enforces(site, namespace, entries), site, namespace, claims))
+                FencePolicies.enforces(site, namespace, entries), site, namespace, entries))
         .or(() -> podBelowDrbd(request));
   }
 
@@ -51,16 +50,15 @@ record ReplicaFences(DeploymentServices services, ProtectionObserver observer) {
     String here = observer.here(request);
     String namespace = request.spec().vmNamespace();
     Set<String> vm = Set.of(request.spec().vmName());
-    Set<String> claims =
+    Set<String> backing =
         entries(request, here).stream()
             .filter(entry -> !FenceEntries.isClaim(entry))
-            .map(FenceEntries::name)
             .collect(Collectors.toSet());
     return await(
             RunningVms.podsOn(
                 services.ports().cluster(here),
                 namespace,
-                claims,
+                backing,
                 pod -> RunningVms.outlasts(pod, vm)))
         .keySet()
         .stream()

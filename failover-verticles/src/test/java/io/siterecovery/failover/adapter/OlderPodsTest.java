@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.siterecovery.failover.core.proof.SourceInspection;
+import io.siterecovery.model.FenceEntries;
 import io.siterecovery.model.ResourceKind;
 import io.siterecovery.platform.KubernetesJson;
 import io.vertx.core.Future;
@@ -47,21 +48,34 @@ class OlderPodsTest {
     assertThat(found.without(Set.of("db")).leftovers()).isEmpty();
   }
 
-  private Optional<String> obstacle(boolean isFenced) {
-    return NewCopies.obstacle(Future.succeededFuture(isFenced), site, "shop", Set.of("root"))
-        .result();
+  @Test
+  void a_holder_pod_is_exempt_only_underneath_drbd() throws Exception {
+    pod("shop", "holder", "below", "Running", "drbd.io/resource: r0");
+    assertThat(obstacle(true)).isEmpty();
+
+    pod("shop", "labelled", "root", "Pending", "drbd.io/resource: r0");
+    assertThat(obstacle(true)).get().asString().contains("shop/labelled");
+
+    pod("shop", "backup", "below", "Pending");
+    assertThat(obstacle(true)).get().asString().contains("shop/backup");
   }
 
-  private void pod(String namespace, String name, String claim, String phase) throws Exception {
+  private Optional<String> obstacle(boolean isFenced) {
+    Set<String> entries = Set.of(FenceEntries.ofClaim("root"), FenceEntries.ofBacking("below"));
+    return NewCopies.obstacle(Future.succeededFuture(isFenced), site, "shop", entries).result();
+  }
+
+  private void pod(String namespace, String name, String claim, String phase, String... labels)
+      throws Exception {
     String yaml =
         """
         apiVersion: v1
         kind: Pod
-        metadata: {namespace: %s, name: %s}
+        metadata: {namespace: %s, name: %s, labels: {%s}}
         spec: {volumes: [{persistentVolumeClaim: {claimName: %s}}]}
         status: {phase: %s}
         """
-            .formatted(namespace, name, claim, phase);
+            .formatted(namespace, name, String.join(", ", labels), claim, phase);
     site.create(
         ResourceKind.POD, KubernetesJson.object((ObjectNode) new YAMLMapper().readTree(yaml)));
   }
