@@ -98,7 +98,7 @@ public final class VmMessages {
   }
 
   public static String listedAgain(ClusterId target) {
-    return "the group did not list it when its disks were to be verified, so it was not started; "
+    return "its disks were not verified with the others, for example because the group did not list it then, so it was not started; "
         + retry(target);
   }
 

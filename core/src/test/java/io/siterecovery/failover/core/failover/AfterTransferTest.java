@@ -29,7 +29,6 @@ import io.siterecovery.failover.core.messages.Message;
 import io.siterecovery.failover.core.ownership.GroupId;
 import io.siterecovery.failover.core.ownership.Owner;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.replication.Replication.NodeReport;
 import io.siterecovery.failover.core.taint.AffectedGroups;
@@ -145,19 +144,10 @@ class AfterTransferTest extends FailoverScene {
     Failed failed = (Failed) decide(new StartingVms(accepted(), LATER)).next();
     assertThat(Message.of(failed.why().cause()).summary()).endsWith("the group has no VMs there");
 
-    world.target =
-        new Side(
-            true,
-            List.of(),
-            DesiredPower.RUNNING,
-            false,
-            Set.of(),
-            List.of(),
-            List.of(),
-            List.of("again"));
+    world.target = withOthers(List.of(), List.of(), List.of("again"));
     failed = (Failed) decide(new StartingVms(accepted(), LATER)).next();
     assertThat(failed.why().message())
-        .contains("no VM can start there", "again: the group did not list it");
+        .contains("no VM can start there", "again: its disks were not verified");
   }
 
   @Test

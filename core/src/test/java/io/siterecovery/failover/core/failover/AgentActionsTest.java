@@ -208,6 +208,8 @@ class AgentActionsTest extends FailoverScene {
         .doesNotContain("drbdadm");
     assertThat(((RollingBack) step(new StoppingVms(accepted(), PAST)).next()).why().message())
         .contains("suspended I/O");
+    world.source = side(Power.DOWN);
+    assertThat(reason(emergency)).as("no VM to name before it").matches("(?s)\\w.*lost quorum.*");
   }
 
   @Test

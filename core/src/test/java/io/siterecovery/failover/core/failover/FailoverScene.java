@@ -21,16 +21,19 @@ import io.siterecovery.failover.core.fit.Obstacle;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.ObservedOwnership;
 import io.siterecovery.failover.core.ownership.Ownership;
+import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.proof.SourceInspection;
 import io.siterecovery.failover.core.replication.Replication;
 import io.siterecovery.failover.core.replication.Replication.GroupVolume;
 import io.siterecovery.failover.core.taint.NodeTaint;
 import io.siterecovery.failover.core.taint.Taints;
+import io.siterecovery.model.UnprotectedVm;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A running failover with usual values. Each test changes the relevant ones. */
 abstract class FailoverScene {
@@ -57,6 +60,12 @@ abstract class FailoverScene {
     all.add(vm("db", Power.BETWEEN, ""));
     List.of(vms).forEach(vm -> all.add(vm(vm, Power.DOWN, "db")));
     return new Side(true, all);
+  }
+
+  /** A site where the group lists VMs that take no part in the failover. */
+  static Side withOthers(List<Vm> vms, List<UnprotectedVm> unjoined, List<String> notRecovered) {
+    return new Side(
+        true, vms, DesiredPower.RUNNING, false, Set.of(), List.of(), unjoined, notRecovered);
   }
 
   static Vm vm(String name, Power power, String waitsFor) {

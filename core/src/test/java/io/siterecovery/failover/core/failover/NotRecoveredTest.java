@@ -29,7 +29,6 @@ import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.Observation.Vm;
 import io.siterecovery.failover.core.ownership.FencingToken;
 import io.siterecovery.failover.core.ownership.Ownership;
-import io.siterecovery.failover.core.ownership.Ownership.DesiredPower;
 import io.siterecovery.failover.core.ownership.Ownership.Lock;
 import io.siterecovery.failover.core.proof.Evidence.Rule;
 import io.siterecovery.failover.core.replication.Replication;
@@ -90,16 +89,7 @@ class NotRecoveredTest extends FailoverScene {
             FailoverState.RollingBack.class,
             undo -> assertThat(undo.why().reason()).isEqualTo("NoMembers"));
 
-    world.source =
-        new Side(
-            true,
-            List.of(),
-            DesiredPower.RUNNING,
-            false,
-            Set.of(),
-            List.of(),
-            List.of(),
-            List.of("returning"));
+    world.source = withOthers(List.of(), List.of(), List.of("returning"));
     assertThat(decide(granting).effects()).singleElement().isInstanceOf(WriteOwnership.class);
   }
 
@@ -200,36 +190,22 @@ class NotRecoveredTest extends FailoverScene {
   @Test
   void a_member_that_is_listed_again_after_the_transfer_is_named_at_the_end() {
     world.ownership = GRANTED;
-    world.target =
-        new Side(
-            true,
-            List.of(vm("vm", Power.UP, "")),
-            DesiredPower.RUNNING,
-            false,
-            Set.of(),
-            List.of(),
-            List.of(),
-            List.of("again"));
+    world.target = withOthers(List.of(vm("vm", Power.UP, "")), List.of(), List.of("again"));
 
     Completed completed = (Completed) decide(new StartingVms(accepted(), LATER)).next();
 
     assertThat(completed.accepted().notRecovered())
         .singleElement()
         .satisfies(vm ->
-            assertThat(vm.vm() + ": " + vm.why()).startsWith("again: the group did not list it"));
+            assertThat(vm.vm() + ": " + vm.why()).startsWith("again: its disks were not verified"));
   }
 
   @Test
   void a_vm_that_has_not_joined_is_named_at_the_end() {
     world.ownership = GRANTED;
     world.target =
-        new Side(
-            true,
+        withOthers(
             List.of(vm("vm", Power.UP, "")),
-            DesiredPower.RUNNING,
-            false,
-            Set.of(),
-            List.of(),
             List.of(new UnprotectedVm("new", UnprotectedVm.NO_GROUP, "it is late")),
             List.of());
 

@@ -258,16 +258,7 @@ class PreflightTest extends PreflightScene {
   void a_listed_vm_at_the_other_site_gets_an_outcome_although_all_members_are_there() {
     wanted = SOURCE;
     UnprotectedVm late = new UnprotectedVm("late", UnprotectedVm.NO_GROUP, "it runs elsewhere");
-    source =
-        new Side(
-            true,
-            source.vms(),
-            source.desired(),
-            false,
-            Set.of(),
-            List.of(),
-            List.of(late),
-            List.of());
+    source = FailoverScene.withOthers(source.vms(), List.of(late), List.of());
 
     assertThat(evaluate())
         .isInstanceOfSatisfying(

@@ -29,6 +29,7 @@ import io.siterecovery.model.FailoverStatusMemberProgressBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -101,6 +102,17 @@ class VmProgressTest {
                 .state("LeftBehind")
                 .reason("why")
                 .build());
+  }
+
+  @Test
+  void a_recall_that_fails_before_its_transfer_reports_its_vm_once() {
+    source = side(vm("db", Power.UP));
+    target = FailoverScene.withOthers(List.of(), List.of(), List.of("db"));
+    StoppingVms recall = new StoppingVms(accepted().recalling(Set.of("db")), LATER);
+
+    assertThat(
+            progress(recall, new Failed(new Refusal("SourceDidNotStop", ""), false), 3, List.of()))
+        .containsExactly(at(SOURCE.name(), "db", "Running", null));
   }
 
   @Test

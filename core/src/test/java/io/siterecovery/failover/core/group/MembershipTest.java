@@ -6,6 +6,7 @@ import static io.siterecovery.failover.core.Fixtures.accepted;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.siterecovery.failover.core.failover.Observation.Side;
 import io.siterecovery.failover.core.failover.ObservedGroup;
 import io.siterecovery.failover.core.group.model.ExcessMembers;
 import io.siterecovery.failover.core.group.model.GroupEffect;
@@ -15,6 +16,7 @@ import io.siterecovery.failover.core.group.model.GroupEffect.Unfence;
 import io.siterecovery.failover.core.group.model.GroupEffect.WriteOwnership;
 import io.siterecovery.failover.core.group.model.Membership;
 import io.siterecovery.failover.core.group.model.PendingMembers;
+import io.siterecovery.failover.core.group.power.Sides;
 import io.siterecovery.failover.core.group.status.GroupReport;
 import io.siterecovery.failover.core.guard.BootRelease;
 import io.siterecovery.failover.core.ownership.ClusterId;
@@ -153,6 +155,16 @@ class MembershipTest extends GroupScene {
 
     assertThat(actions()).isEmpty();
     assertThat(observe().notRecoveredAt(TARGET)).containsExactly("vm");
+  }
+
+  @Test
+  void a_failover_sees_a_vm_that_is_not_recovered_but_does_not_wait_for_it() {
+    ownership = Optional.of(MOVED.withMoreNotRecovered(Set.of("vm")));
+
+    Side side = new Sides(observe()).of(observe().site(TARGET).orElseThrow());
+
+    assertThat(side.notRecovered()).containsExactly("vm");
+    assertThat(side.vms()).isEmpty();
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.siterecovery.model.ProtectionGroupStatus.DivergedData;
 import io.siterecovery.model.ResourceJson;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,18 @@ class SplitBrainTest extends GroupScene {
 
     returned.role = Role.PRIMARY;
     assertThat(Objects.requireNonNull(divergence()).until()).as("still writing").isNull();
+  }
+
+  @Test
+  void the_advice_names_the_site_that_keeps_a_vm_that_was_not_recovered() {
+    assertThat(shown("Reprotecting").message()).contains("To keep the data on cluster2");
+
+    ownership = ownership.map(o -> o.withMoreNotRecovered(Set.of("vm")));
+    target.down();
+    active.role = Role.SECONDARY;
+    active.open = false;
+    assertThat(shown("Reprotecting").message())
+        .contains("To keep the data of the site where each VM last ran (cluster1 for vm)");
   }
 
   @Test
