@@ -121,7 +121,8 @@ public final class StartGuardPolicy {
         .put("reason", "Forbidden")
         .put(
             "message",
-            "the VM cannot start: one of its disks is in use at the other site. Run pgctl status");
+            "the VM cannot start: one of its disks is in use at the other site. Stop the VM or pod"
+                + " that uses it at one of the sites. For a protected VM, pgctl status shows the active site");
     return new PolicyObject(ResourceKind.ADMISSION_POLICY, policy);
   }
 
