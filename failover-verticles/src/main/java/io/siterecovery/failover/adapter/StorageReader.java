@@ -18,7 +18,6 @@ import io.siterecovery.platform.linstor.QuorumLinstor;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
@@ -44,21 +42,17 @@ public final class StorageReader {
 
   public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The failovers of a whole site arrive together, and share what is not about one group. */
-  private static final Duration SHARED_FOR = Duration.ofSeconds(2);
-
   /** LINSTOR's HTTP server accepts 8 KiB of headers. */
   private static final int RESOURCES_PER_CALL = 50;
 
-  private record Shared(Future<List<JsonNode>> objects, Instant at) {}
-
   private final Ports ports;
   private final TenantRuntime runtime;
-  private final Map<String, Shared> shared = new HashMap<>();
+  private final SharedReads<List<JsonNode>> shared;
 
   public StorageReader(Ports ports, TenantRuntime runtime) {
     this.ports = ports;
     this.runtime = runtime;
+    this.shared = new SharedReads<>(runtime::now, Duration.ofSeconds(2));
   }
 
   /**
@@ -74,17 +68,6 @@ public final class StorageReader {
     return volumes.isEmpty()
         ? Future.succeededFuture(Storage.UNREAD)
         : new Reading(volumes, patience).run(source, target);
-  }
-
-  private Future<List<JsonNode>> share(String key, Supplier<Future<List<JsonNode>>> read) {
-    Instant now = runtime.now();
-    Shared last = shared.get(key);
-    if (last == null
-        || (last.objects().isComplete() && !now.isBefore(last.at().plus(SHARED_FOR)))) {
-      last = new Shared(read.get(), now);
-      shared.put(key, last);
-    }
-    return last.objects();
   }
 
   /** The calls for one result. They all run at once. */
@@ -133,7 +116,7 @@ public final class StorageReader {
     }
 
     private Future<Storage.Controller> controller() {
-      var nodes = attempt("LINSTOR", share("satellites", () -> get("/v1/nodes")));
+      var nodes = attempt("LINSTOR", shared.get("satellites", () -> get("/v1/nodes")));
       Set<String> missing = new HashSet<>();
       List<Future<?>> calls = new ArrayList<>(List.of(nodes));
       volumes.values().stream()
@@ -196,7 +179,7 @@ public final class StorageReader {
         ClusterId site, ResourceKind kind, @Nullable String labels) {
       return attempt(
           "the %s of %s".formatted(kind.plural(), site),
-          share(
+          shared.get(
               site + " " + kind + " " + labels,
               () ->
                   ports

@@ -3,51 +3,40 @@ package io.siterecovery.failover.failovers;
 import static io.vertx.core.Future.await;
 
 import io.siterecovery.events.cluster.CustomResourceFact;
+import io.siterecovery.failover.adapter.SharedReads;
 import io.siterecovery.failover.adapter.SiteUsage;
 import io.siterecovery.failover.capability.DeploymentServices;
 import io.siterecovery.failover.core.failover.AcceptedFailover;
+import io.siterecovery.failover.core.fit.RemainingQuota;
 import io.siterecovery.failover.core.fit.Usage;
-import io.siterecovery.failover.core.ownership.ClusterId;
 import io.siterecovery.failover.view.facts.TypedKind;
 import io.siterecovery.model.ApiGroups;
 import io.siterecovery.model.RecoveryRunStatus;
-import io.vertx.core.Future;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Reads the pods and the quota at the target of a planned failover, before anything is changed. */
 final class TargetUsage {
 
-  /** The failovers of a whole site arrive together, and share one list of all its pods. */
-  private static final Duration SHARED_FOR = Duration.ofSeconds(2);
-
-  private record Read(Future<Usage> pods, Instant at) {}
-
   private final DeploymentServices services;
-  private final Map<ClusterId, Read> last = new HashMap<>();
+  private final SharedReads<Usage> pods;
+  private final SharedReads<Map<String, RemainingQuota>> quotas;
 
   TargetUsage(DeploymentServices services) {
     this.services = services;
+    this.pods = new SharedReads<>(services.runtime()::now, Duration.ofSeconds(2));
+    // A user may raise a quota and try again at once.
+    this.quotas = new SharedReads<>(services.runtime()::now, Duration.ZERO);
   }
 
   Usage read(AcceptedFailover accepted, CustomResourceFact failover) {
     SiteUsage site = new SiteUsage(services.ports(), accepted.target());
-    var quotas = site.quotas(List.of(accepted.group().namespace()));
-    Usage pods = hasRoomMade(failover) ? Usage.UNREAD : await(pods(site));
-    return pods.withQuotas(await(quotas));
-  }
-
-  private Future<Usage> pods(SiteUsage site) {
-    Instant now = services.runtime().now();
-    Read read = last.get(site.site());
-    if (read == null || (read.pods().isComplete() && !now.isBefore(read.at().plus(SHARED_FOR)))) {
-      read = new Read(site.pods(), now);
-      last.put(site.site(), read);
-    }
-    return read.pods();
+    String name = accepted.target().name();
+    String namespace = accepted.group().namespace();
+    var remaining = quotas.get(name + "/" + namespace, () -> site.quotas(List.of(namespace)));
+    Usage used = hasRoomMade(failover) ? Usage.UNREAD : await(pods.get(name, site::pods));
+    return used.withQuotas(await(remaining));
   }
 
   /** A run that suspends VMs checks the room itself: their pods are still there. */
